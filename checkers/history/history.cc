@@ -64,8 +64,15 @@ int64_t History::Store::index_of(Position position) const {
 }
 
 std::optional<Place> History::Store::place_of(Position position) const {
+  // Where there are many runs, they are evenly spaced, as in a file with two events a line.
+  const auto count = std::ssize(place_runs);
+  const ptrdiff_t guess = events > 0 ? std::min<ptrdiff_t>(count, position * count / events) : 0;
+  auto first = place_runs.begin() + std::max<ptrdiff_t>(0, guess - 2);
+  auto last = place_runs.begin() + std::min(count, guess + 2);
+  if (first != last && first->from > position) first = place_runs.begin();
+  if (last != place_runs.end() && last->from <= position) last = place_runs.end();
   const auto after =
-      std::upper_bound(place_runs.begin(), place_runs.end(), position,
+      std::upper_bound(first, last, position,
                        [](Position wanted, const PlaceRun& run) { return wanted < run.from; });
   if (after == place_runs.begin()) return std::nullopt;
   const PlaceRun& run = *std::prev(after);

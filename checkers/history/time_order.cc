@@ -91,8 +91,10 @@ void keep_processes_in_order(const History& history, std::span<TimedEvent> tied)
 }
 
 void sort_events(const History& history, std::vector<TimedEvent>& events) {
-  std::ranges::sort(events, {},
-                    [](const TimedEvent& e) { return std::tuple(e.time, e.kind, e.id); });
+  // Files are nearly in order, which suits a merge sort.
+  std::stable_sort(events.begin(), events.end(), [](const TimedEvent& a, const TimedEvent& b) {
+    return a.time != b.time ? a.time < b.time : std::tie(a.kind, a.id) < std::tie(b.kind, b.id);
+  });
   for (auto first = events.begin(); first != events.end();) {
     const auto last = std::find_if(first, events.end(),
                                    [&](const TimedEvent& e) { return e.time != first->time; });

@@ -32,9 +32,22 @@ const Value* find_member(const Value::Object& members, Symbol name) {
   return nullptr;
 }
 
+constexpr size_t kFew = 16;  // members, which are faster to search than to sort
+
+const Symbol* repeated_name(const Value::Object& members) {
+  if (members.size() <= kFew) {
+    for (const auto& [name, value] : members)
+      if (find_member(members, name) != &value) return &name;
+    return nullptr;
+  }
+  const auto sorted = by_name(members);
+  const auto twice = std::adjacent_find(sorted.begin(), sorted.end(),
+                                        [](auto* a, auto* b) { return a->first == b->first; });
+  return twice == sorted.end() ? nullptr : &(*twice)->first;
+}
+
 bool equal_objects(const Value::Object& a, const Value::Object& b) {
   if (a.size() != b.size()) return false;
-  constexpr size_t kFew = 16;
   if (a.size() <= kFew) {
     return std::all_of(a.begin(), a.end(), [&b](const auto& member) {
       const Value* other = find_member(b, member.first);
@@ -77,11 +90,8 @@ Value Value::array(Array items) {
 }
 
 Value Value::object(Object members) {
-  const auto sorted = by_name(members);
-  const auto twice = std::adjacent_find(sorted.begin(), sorted.end(),
-                                        [](auto* a, auto* b) { return a->first == b->first; });
-  ASSAY_CHECK(twice == sorted.end(), "two members named \"%s\"",
-              std::string((*twice)->first.text()).c_str());
+  const Symbol* twice = repeated_name(members);
+  ASSAY_CHECK(twice == nullptr, "two members named \"%s\"", std::string(twice->text()).c_str());
   Value value;
   value.data_ = std::make_shared<const Object>(std::move(members));
   return value;
