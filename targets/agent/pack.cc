@@ -101,7 +101,7 @@ Result<void> pack_folder(const PackOptions& options, int fd) {
   const auto is_data = [&](const ListEntry& entry) {
     return std::ranges::count(options.data_folders, entry.path.substr(0, entry.path.find('/'))) > 0;
   };
-  std::ranges::stable_partition(entries, std::not_fn(is_data));
+  std::stable_partition(entries.begin(), entries.end(), std::not_fn(is_data));
   for (const ListEntry& entry : entries) {
     if (entry.type != "file" || entry.path.starts_with('.')) continue;
     if (archive.failed() || (is_data(entry) && !options.with_data)) break;
