@@ -43,11 +43,11 @@ std::map<std::string, Repetition> runs_by_scenario(const ComparedTarget& target,
         !all_figure_samples(figure, {Repetition{&measured_in(run)}}).empty())
       runs.push_back(&run);
   const MetricInfo& info = metric_info(figure.metric);
-  if (info.is_rate() || info.of_requests())
-    prefer_runs(runs, [&](const Performance& run) { return run.saturated == info.is_rate(); });
   if (info.is_rate() || info.of_requests() || figure.metric == Metric::kRestart ||
       figure.metric == Metric::kCatchUp)
     prefer_runs(runs, has_real_disk);
+  if (info.is_rate() || info.of_requests())
+    prefer_runs(runs, [&](const Performance& run) { return run.saturated == info.is_rate(); });
   std::map<std::string, Repetition> all;
   for (const ComparedRun* run : runs) all[run->scenario].push_back(&measured_in(*run));
   return all;

@@ -94,6 +94,17 @@ std::string bottleneck_note(const CpuLoad& cpu) {
   return "";
 }
 
+bool is_of_saturated_runs(const FigureId& figure, const ComparedTarget& target) {
+  const std::vector<Repetition> repetitions = target.repetitions(figure);
+  return !repetitions.empty() && repetitions.front().front()->saturated;
+}
+
+// The latency of a saturated store is mostly queueing.
+bool has_same_load(const FigureId& figure, const ComparedTarget& one, const ComparedTarget& other) {
+  return !metric_info(figure.metric).of_requests() ||
+         is_of_saturated_runs(figure, one) == is_of_saturated_runs(figure, other);
+}
+
 void add_target_notes(const ComparedTarget& target, std::vector<std::string>& notes) {
   const auto note = [&](const std::string& text) { notes.push_back(target.name + ": " + text); };
   for (const ComparedRun& run : target.runs) {
@@ -127,8 +138,9 @@ void add_target_notes(const ComparedTarget& target, std::vector<std::string>& no
   if (!bottleneck.empty()) note(bottleneck);
   if (fixed_rate && !saturated)
     note("no run used --rate max, so throughput shows the offered rate and not the capacity");
-  if (saturated && !fixed_rate)
-    note("no run had a fixed rate, so latency is that of a saturated store");
+  if (is_of_saturated_runs({Metric::kP50}, target))
+    note(fmt::format("no run {}had a fixed rate, so latency is that of a saturated store",
+                     fixed_rate ? "on the real disk " : ""));
   if (healthy.redirected * 10 > healthy.answered)
     note(fmt::format(
         "followers refused {}% of the requests, because each client stays on one node; these cost "
@@ -178,7 +190,8 @@ ComparedFigure compare_figure(const FigureId& id, const ComparedTargets& targets
   for (const ComparedTarget& target : targets) {
     const auto repetitions = target.repetitions(id);
     ComparedFigure::Cell cell{figure_samples(id, repetitions)};
-    if (!figure.cells.empty() && baseline_repeated && repetitions.size() > 1) {
+    if (!figure.cells.empty() && baseline_repeated && repetitions.size() > 1 &&
+        has_same_load(id, targets.front(), target)) {
       cell.difference = test_difference(figure.cells.front().samples, cell.samples, resolution);
       cell.ratio.emplace(figure.cells.front().samples, cell.samples, resolution);
     }
@@ -193,6 +206,7 @@ RequirementResult check_in(const Requirement& requirement, const ComparedTargets
     return check_requirements({requirement.text}, targets[target].repetitions(requirement.figure))
         .front();
   const auto cells = compare_figure(requirement.figure, targets).cells;
+  if (!has_same_load(requirement.figure, targets[0], targets[target])) return {requirement};
   RequirementResult result = check_ratio(requirement, cells[0].samples, cells[target].samples);
   result.is_baseline = target == 0;
   return result;

@@ -62,6 +62,31 @@ TEST(ComparedRuns, CountOnlyForTheFiguresThatTheyMeasureFairly) {
   EXPECT_EQ(target.load_curve().at(0).answered, 9);
 }
 
+TEST(ComparedRuns, LatenciesHaveARatioOnlyUnderTheSameLoad) {
+  const auto target = [](const char* name, std::optional<FaultEffect> fault_at_fixed_rate) {
+    ComparedTarget made{.name = name, .verdict = "valid"};
+    for (int i = 0; i < 3; ++i) {
+      Performance run{.healthy = {.answered = 9}, .healthy_time = seconds(1)};
+      run.healthy.latency.add(milliseconds(100 + i), 9000);
+      run.saturated = true;
+      made.runs.push_back({.scenario = "saturation", .verdict = "valid", .performance = run});
+      if (!fault_at_fixed_rate) continue;
+      run.saturated = false;
+      run.healthy.latency.add(milliseconds(1), 90'000);
+      run.faults.push_back({.kind = "fault", .effect = *fault_at_fixed_rate});
+      made.runs.push_back({.scenario = "fault", .verdict = "valid", .performance = run});
+    }
+    return made;
+  };
+  const auto result = [&](FaultEffect baselines_fault) {
+    return make_comparison({target("a", baselines_fault), target("b", {})}, {"p50<1.2x"})
+        .targets[1]
+        .requirements[0];
+  };
+  EXPECT_TRUE(result(FaultEffect::kPowerLoss).met()) << "both have only saturated real disks";
+  EXPECT_EQ(result(FaultEffect::kPause).value_text(), "not measured");
+}
+
 TEST(ComparisonForms, JsonTellsDifferencesFromNoiseAndFromMissingFigures) {
   const Value json = comparison_to_value(sample::comparison());
   const auto valid = validate(json, comparison_schema(), json.to_json(), "comparison.json");

@@ -86,7 +86,8 @@ Result<Requirement> parse_requirement(const std::string& text) {
     names.push_back(info.name);
     if (info.name != rest.substr(0, sign)) continue;
     const char* example = example_limit(info.unit);
-    const std::string form = fmt::format("a limit such as {}{}", info.name, example);
+    const std::string form = fmt::format("a limit such as {0}{1}, or in a comparison {0}{2}",
+                                         info.name, example, example[0] == '>' ? ">0.9x" : "<1.2x");
     if (rest[sign] != example[0]) return expected(form);
     requirement.inclusive = rest[sign + 1] == '=';
     requirement.relative = rest.ends_with('x');
