@@ -63,30 +63,39 @@ bool is_named_like_key(Symbol field) {
          std::set<std::string_view>{"k", "name", "object", "path", "register"}.contains(word);
 }
 
-// Every call has it, and its values differ and repeat. Without a telling name, it must also link
-// different requests, and be more than the name of their client or its node.
-bool may_be_key(const History& history, Symbol field) {
+enum class KeySigns : uint8_t { kNamed, kStrong, kWeak, kNone };
+
+// A key is in every call, and has several values. The signs are strong if those link different
+// requests, and are more than the names of clients or their nodes.
+KeySigns signs_of_key(const History& history, Symbol field) {
+  constexpr size_t kCallsThatRepeatAKey = 10;
   std::map<Symbol, size_t> first_calls;
   std::map<Process, Symbol> by_process;
   bool links_requests = false, follows_client = true;
   for (size_t id = 0; id < history.size(); ++id) {
     const Value input = history[id].argument(), member = member_at(input, field.text());
-    if (member.is_null()) return false;
+    if (member.is_null()) return KeySigns::kNone;
     const Symbol key = key_named(member);
     const size_t first = first_calls.try_emplace(key, id).first->second;
     links_requests = links_requests || history[first].argument() != input;
     follows_client &= by_process.try_emplace(history[id].process(), key).first->second == key;
   }
-  if (first_calls.size() == 1 || first_calls.size() == history.size()) return false;
-  return is_named_like_key(field) ||
-         (links_requests && (!follows_client || by_process.size() == history.size()));
+  if (first_calls.size() == 1) return KeySigns::kNone;
+  if (first_calls.size() == history.size())
+    return history.size() < kCallsThatRepeatAKey ? KeySigns::kWeak : KeySigns::kNone;
+  if (is_named_like_key(field)) return KeySigns::kNamed;
+  return links_requests && (!follows_client || by_process.size() == history.size())
+             ? KeySigns::kStrong
+             : KeySigns::kWeak;
 }
 
-void add_possible_keys(const History& history, const Value& input, std::vector<Symbol>& fields) {
+using PossibleKeys = std::multimap<KeySigns, Symbol>;
+
+void add_possible_keys(const History& history, const Value& input, PossibleKeys& fields) {
   if (!input.is_object()) return;
   for (const auto& [name, member] : input.as_object()) {
     add_possible_keys(history, member, fields);
-    if (!member.is_object() && may_be_key(history, name)) fields.push_back(name);
+    if (!member.is_object()) fields.emplace(signs_of_key(history, name), name);
   }
 }
 
@@ -135,21 +144,20 @@ Result<History> keyed_by_field(const History& history, const std::string& field)
 
 Result<void> confirm_one_state(History& history, const Verdict& verdict, const Budget& budget) {
   if (budget.program->failure() || budget.program->traits().shares_keys) return {};
-  std::vector<Symbol> fields;
+  PossibleKeys fields;
   add_possible_keys(history, history[0].argument(), fields);
-  std::ranges::stable_partition(fields, is_named_like_key);
-  fields.resize(std::min(fields.size(), kFieldsTriedMax));
-  const auto tell = [&](Symbol field) {
+  fields.erase(KeySigns::kNone);
+  while (fields.size() > kFieldsTriedMax) fields.erase(std::prev(fields.end()));
+  if (const auto named = fields.find(KeySigns::kNamed); named != fields.end())
     history.warn(fmt::format(
         "all calls were checked against one state; --key-field {0} gives each {0} its own",
-        field.text()));
-  };
-  if (!fields.empty() && is_named_like_key(fields.front())) tell(fields.front());
+        named->second.text()));
   if (fields.empty() || !Reading{verdict.safety}.is_decided()) return {};
   const Reading whole = verdict.safety == Safety::kValid
                             ? Reading{Safety::kValid}
                             : try_reading(keyed_by_field(history, "none"), budget);
-  for (const Symbol field : fields) {
+  for (const auto& [signs, member] : fields) {
+    const Symbol field = member;
     const std::string name(field.text());
     // A model that looks at the member keeps the keys apart itself, or it is no key.
     const Value first = member_at(history[0].argument(), name);
@@ -157,12 +165,16 @@ Result<void> confirm_one_state(History& history, const Verdict& verdict, const B
         history, [&](Op& call) { call.value = with_member(call.value, field, first); });
     if (try_reading(on_one_key, budget) != whole) continue;
     const Reading keyed = try_reading(keyed_by_field(history, name), budget);
-    if (!keyed.is_decided() && !is_named_like_key(fields.front())) tell(field);
-    if (keyed.is_decided() && keyed.safety != verdict.safety)
+    if (keyed.safety == verdict.safety) continue;
+    if (keyed.is_decided() && signs != KeySigns::kWeak)
       return input_error(fmt::format(
           "expected --key-field {0} or --key-field none, found a history that is {1} with a state "
           "for each {0} and {2} with one for all",
           name, reading_word(keyed.safety), reading_word(verdict.safety)));
+    history.warn(
+        fmt::format("the model ignores {0}, and all calls had one state; with --key-field {0}, "
+                    "each {0} has its own and the history is {1}",
+                    name, reading_word(keyed.safety)));
   }
   return {};
 }

@@ -188,7 +188,8 @@ TEST_F(ModelInputs, AKeyOfAnyNameIsNoticedButAClientsNameIsNone) {
   for (const int read : {1, 2}) {
     EXPECT_THAT(expect_exit(254, model, history("Account", 0, read)),
                 testing::HasSubstr("--key-field Account"));
-    expect_exit(2 - read, model, history("Node", 1, read));
+    EXPECT_THAT(expect_exit(2 - read, model, history("Node", 1, read)),
+                testing::HasSubstr("the model ignores Node"));
   }
 }
 
