@@ -25,6 +25,11 @@ bool shows_before_any_fault(const CertificateCell& run, const std::string& finge
          });
 }
 
+bool had_faults(const CertificateCell& run) {
+  return std::ranges::any_of(run.evidence.faults,
+                             [](const FaultTally& fault) { return fault.first != kNever; });
+}
+
 std::string control_text(Control control, const ControlCount& count) {
   constexpr const char* kChanges[] = {"without faults", "unchanged", "on ext4", "untraced",
                                       "at a fifth of the rate"};
@@ -41,9 +46,11 @@ std::string control_text(Control control, const ControlCount& count) {
 
 std::string controls_sentence(const Certificate& certificate, const std::string& fingerprint) {
   std::map<Control, ControlCount> counts;
-  std::string without_fault;
+  const CertificateCell* faultless = nullptr;  // preferably one that had no fault later either
   for (const CertificateCell& run : certificate.cells) {
-    if (without_fault.empty() && shows_before_any_fault(run, fingerprint)) without_fault = run.id;
+    if ((faultless == nullptr || (had_faults(*faultless) && !had_faults(run))) &&
+        shows_before_any_fault(run, fingerprint))
+      faultless = &run;
     const auto& purpose = run.evidence.purpose.control_run;
     if (!purpose || run.status() == Status::kNotRun) continue;
     const auto original = std::ranges::find(certificate.cells, purpose->of, &CertificateCell::id);
@@ -61,8 +68,9 @@ std::string controls_sentence(const Certificate& certificate, const std::string&
   std::vector<std::string> parts, clauses;
   parts.reserve(counts.size());
   for (const auto& [control, count] : counts) parts.push_back(control_text(control, count));
-  if (!without_fault.empty())
-    clauses.push_back(fmt::format("it needs no fault (see {})", without_fault));
+  if (faultless != nullptr)
+    clauses.push_back(fmt::format("it needs no fault (see {}{})", faultless->id,
+                                  had_faults(*faultless) ? ", before its first fault" : ""));
   if (!parts.empty()) clauses.push_back("it showed again in " + listed(parts));
   return fmt::to_string(fmt::join(clauses, "; "));
 }

@@ -88,8 +88,8 @@ void ClusterState::await_answer(int node, Nanos limit, const Callback<Effect>& d
             return done(Effect{true, false, self->name(node) + " stopped under another fault"});
           const std::string& last = self->members[node].last_logged;
           return done(environment_error(
-              self->name(node) + " exited before it responded: see its log in " +
-              self->layout.nodes[node].folder +
+              self->name(node) + " exited before it responded: see its log in the run's nodes/" +
+              self->name(node) +
               (last.empty() ? ""
                             : ", which has the line " + Value(last.substr(0, 200)).to_json())));
         }
