@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"math"
 	"math/rand"
@@ -116,29 +117,7 @@ func (w Workload[State]) Serve() {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(300) // a search keeps most of what it allocates
 	}
-	model := w.model()
-	var current *search
-	answers := map[string]func(question) Members{
-		"describe": w.describe, "draw": w.draw, "check": w.check,
-		"steps": func(asked question) Members { return steps(model, asked.Steps) },
-		"show":  func(asked question) Members { return model.show(asked.State, asked.Call) },
-		"word": func(asked question) Members {
-			return Members{"text": w.DescribeCall(w.decoded(asked.Calls)[0])}
-		},
-		"partition": func(asked question) Members {
-			return Members{"parts": append([][]int{}, w.Partition(w.decoded(asked.Calls))...)}
-		},
-		"calls": func(asked question) Members {
-			model.addCalls(asked.Calls, asked.Reset)
-			return Members{}
-		},
-		"search": func(asked question) Members {
-			if asked.Operations != nil {
-				current = newSearch(model, asked.Operations)
-				current.byCall = asked.ByCall
-			}
-			return current.run(asked.Nodes)
-		}}
+	serving := &server[State]{Workload: w, model: w.model()}
 	for {
 		var asked question
 		err := input.Decode(&asked)
@@ -146,8 +125,45 @@ func (w Workload[State]) Serve() {
 			return
 		}
 		check(err)
-		check(output.Encode(answers[asked.Ask](asked)))
+		check(output.Encode(serving.answer(asked)))
 	}
+}
+
+type server[State any] struct {
+	Workload[State]
+	model   numberedModel
+	current *search
+}
+
+// Not a table of closures in Serve, with which Go 1.19 can crash in its garbage collector.
+func (s *server[State]) answer(asked question) Members {
+	switch asked.Ask {
+	case "describe":
+		return s.describe(asked)
+	case "draw":
+		return s.draw(asked)
+	case "check":
+		return s.check(asked)
+	case "steps":
+		return steps(s.model, asked.Steps)
+	case "show":
+		return s.model.show(asked.State, asked.Call)
+	case "word":
+		return Members{"text": s.DescribeCall(s.decoded(asked.Calls)[0])}
+	case "partition":
+		return Members{"parts": append([][]int{}, s.Partition(s.decoded(asked.Calls))...)}
+	case "calls":
+		s.model.addCalls(asked.Calls, asked.Reset)
+	case "search":
+		if asked.Operations != nil {
+			s.current = newSearch(s.model, asked.Operations)
+			s.current.byCall = asked.ByCall
+		}
+		return s.current.run(asked.Nodes)
+	default:
+		check(fmt.Errorf("expected a request of the workload protocol, found %q", asked.Ask))
+	}
+	return Members{}
 }
 
 func (w Workload[State]) describe(question) Members {
