@@ -109,8 +109,10 @@ TEST_F(SqlRun, PostgresKeepsTheFillInItsIndexAndItsBackup) {
       "postgres", "register",
       {"--nodes", "1", "--nemesis", "reindex,backup", "--time-limit", "2s", "--sequences", "none"});
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+  const std::string summary =
+      text_of_file(std::string(ended.json().text_or("run_folder", "")) + "/summary.md");
   for (const char* text : {"through the view index", "was restored"})
-    EXPECT_NE(ended.out.find(text), std::string::npos) << ended.out;
+    EXPECT_THAT(summary, testing::HasSubstr(text));
 }
 
 TEST_F(SqlRun, PostgresLosesCommitsOnlyIfTheyAreAsynchronous) {
