@@ -330,8 +330,9 @@ std::string text_summary(const Report& report, const TextOptions& options) {
   put_short_scope(report, page);
   if (const std::string clauses = report::clauses_line(report); !clauses.empty()) page.row("clauses", clauses);
   if (!evidence.isolation.empty()) page.row("isolation", fmt::to_string(fmt::join(evidence.isolation, "; ")));
-  if (outcome == Outcome::kValid) {
+  if (outcome == Outcome::kValid || outcome == Outcome::kVacuous)  // they may be why it exercised too little
     for (size_t i = 0; i < std::min<size_t>(evidence.unchecked.size(), 3); ++i) page.row(i == 0 ? "not checked" : "", evidence.unchecked[i]);
+  if (outcome == Outcome::kValid) {
     page.short_list("not claimed", evidence.not_claimed, 1);
     page.short_list("not tested", evidence.not_tested, 2);
   } else if (outcome != Outcome::kInvalid) {
