@@ -1,7 +1,6 @@
 // Starts, kills and pauses daemons.
-#include "targets/backends/cluster/cluster_state.h"
-
 #include "checkers/history/formatting.h"
+#include "targets/backends/cluster/cluster_state.h"
 
 namespace assay {
 namespace {
