@@ -198,7 +198,8 @@ TEST_F(SimulatedEpisodes, AFailureNamesItsEpisodeAndShrinksToAFewSteps) {
   ASSERT_EQ(failed.code, 1) << failed.out << failed.err;
   EXPECT_THAT(latest("summary.md"), HasSubstr("was cut off 4"));
   const auto shrink = [&] {
-    const Ended shrunk = command("shrink latest --json --time-limit 6s");
+    // The search runs out of candidates, so its result does not depend on the machine's speed.
+    const Ended shrunk = command("shrink latest --json --jobs 1 --time-limit 1h");
     const auto result = parse_json(shrunk.out, "shrink");
     EXPECT_TRUE(result.ok()) << shrunk.err;
     if (!result) return Value();
