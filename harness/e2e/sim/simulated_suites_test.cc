@@ -88,7 +88,7 @@ TEST_F(SimulatedSuite, AShrunkFailureRepeatsExactlyAndIsDrawn) {
       simulate("--seed 1 --rate 90 --time 10s --set raft.early-ack=true --nemesis partition,kill")
           .code,
       1);
-  const Ended shrunk = command("shrink latest --json --jobs 1");
+  const Ended shrunk = command("shrink latest --json --jobs 1 --time-limit 1h");
   ASSERT_EQ(shrunk.code, 0) << shrunk.err;
   const Value result = shrunk.json();
   EXPECT_EQ(result["exact"], Value(true));
