@@ -142,6 +142,11 @@ class History {
   void warn(std::string warning);   // … and adds what it notices
 
   void rename_operations(Symbol from, Symbol to);  // changes the f of client operations
+  // For sorted_by_time(). Keeps the lines at these positions, whose times do not decrease, in this
+  // order and without their indexes. Only completions of type info may be left out. The error is
+  // that of HistoryBuilder::add about a line of the nemesis, and nothing has changed then.
+  Result<void> sort_lines(const std::vector<Position>& order);
+  void set_process(size_t id, Process process);  // of a client operation
 
   size_t size() const;              // client operations
   // The first 65,535 distinct values of their f. After a renaming, a name may occur twice.

@@ -1,4 +1,4 @@
-// How a History lies in memory. Private to history.cc: nobody else includes this.
+// How a History lies in memory. Private to the files that implement it.
 //
 // An operation is a record of 64 bytes, in chunks that never move; tokens and scheduled times are
 // columns beside the records of a chunk, there only where a chunk uses them. What does not fit a
@@ -125,6 +125,7 @@ struct History::Store {
   int64_t index_of(Position position) const;
   std::optional<Place> place_of(Position position) const;
   void note_place(Place place);  // of the next line
+  void permute_records(const std::vector<uint32_t>& ids);  // the present ones, in the new order
   Token token(size_t id, Column column) const;
   Value value_of(Slot slot) const;
   Scalar scalar_of(Slot slot) const;

@@ -1,6 +1,7 @@
 #include "checkers/history/time_order.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <span>
 #include <tuple>
@@ -17,21 +18,17 @@ enum class EventKind : uint8_t { kInvocation, kOther, kCompletion };  // the ord
 struct TimedEvent {
   Nanos time;
   EventKind kind;
-  uint32_t id;  // of the client operation, or an index into the other lines
+  uint32_t id;  // of the client operation, or the position of another line
 };
 
-using OtherLines = std::vector<std::pair<Position, const Op*>>;
-
-OtherLines other_lines(const History& history) {
-  OtherLines lines;
+void add_other_lines(const History& history, std::vector<TimedEvent>& events) {
   for (const NemesisOp& op : history.nemesis()) {
-    lines.emplace_back(op.invoke_position, &op.invocation);
-    if (op.return_position != kOpen) lines.emplace_back(op.return_position, &op.completion);
+    events.push_back({op.invocation.time, EventKind::kOther, op.invoke_position});
+    if (op.return_position != kOpen)
+      events.push_back({op.completion.time, EventKind::kOther, op.return_position});
   }
   for (const Observation& seen : history.observations())
-    lines.emplace_back(seen.position, &seen.op);
-  std::sort(lines.begin(), lines.end());
-  return lines;
+    events.push_back({seen.op.time, EventKind::kOther, seen.position});
 }
 
 Result<std::vector<TimedEvent>> client_events(const History& history) {
@@ -90,11 +87,23 @@ void keep_processes_in_order(const History& history, std::span<TimedEvent> tied)
   if (!taken.empty()) std::ranges::sort(tied, {}, rank);
 }
 
-void sort_events(const History& history, std::vector<TimedEvent>& events) {
-  // Files are nearly in order, which suits a merge sort.
-  std::stable_sort(events.begin(), events.end(), [](const TimedEvent& a, const TimedEvent& b) {
+// A merge sort that merges only where the halves overlap, because files are nearly in order.
+void merge_sort(std::span<TimedEvent> events) {
+  const auto is_before = [](const TimedEvent& a, const TimedEvent& b) {
     return a.time != b.time ? a.time < b.time : std::tie(a.kind, a.id) < std::tie(b.kind, b.id);
-  });
+  };
+  constexpr size_t kShort = 16;
+  if (events.size() <= kShort) return std::sort(events.begin(), events.end(), is_before);
+  const auto early = events.first(events.size() / 2), late = events.subspan(early.size());
+  merge_sort(early);
+  merge_sort(late);
+  const auto middle = events.begin() + std::ssize(early);
+  std::inplace_merge(std::upper_bound(events.begin(), middle, late.front(), is_before), middle,
+                     std::lower_bound(middle, events.end(), early.back(), is_before), is_before);
+}
+
+void sort_events(const History& history, std::vector<TimedEvent>& events) {
+  merge_sort(events);
   for (auto first = events.begin(); first != events.end();) {
     const auto last = std::find_if(first, events.end(),
                                    [&](const TimedEvent& e) { return e.time != first->time; });
@@ -103,79 +112,78 @@ void sort_events(const History& history, std::vector<TimedEvent>& events) {
   }
 }
 
-// Gives each open operation a process that has no other. New ones are not reused, which would
-// invent a session.
-class ProcessLanes {
- public:
-  explicit ProcessLanes(const History& history) {
-    for (size_t id = 0; id < history.size(); ++id) is_busy_.try_emplace(history[id].process().id);
+// Gives each open operation a process that has no other, and returns how many needed a new one. New
+// ones are not reused, which would invent a session.
+size_t separate_overlaps(History& history) {
+  std::unordered_map<int64_t, Position> busy_until;  // of each process in the history
+  std::vector<size_t> overlapping;
+  for (size_t id = 0; id < history.size(); ++id) {
+    const Operation op = history[id];
+    Position& until = busy_until[op.process().id];
+    if (op.invoke_position() < until)
+      overlapping.push_back(id);
+    else
+      until = op.return_position();
   }
-  Process start(const Operation& op) {
-    if (!std::exchange(is_busy_[op.process().id], true)) return op.process();
-    ++moved_;
-    while (is_busy_.contains(next_)) ++next_;
-    return lanes_[op.id()] = Process{next_++};
+  int64_t next = 0;
+  for (const size_t id : overlapping) {
+    while (busy_until.contains(next)) ++next;
+    history.set_process(id, Process{next++});
   }
-  Process end(const Operation& op) {
-    if (const auto lane = lanes_.extract(op.id())) return lane.mapped();
-    is_busy_[op.process().id] = false;
-    return op.process();
-  }
-  size_t moved() const { return moved_; }
+  return overlapping.size();
+}
 
- private:
-  std::unordered_map<int64_t, bool> is_busy_;  // of each process in the history
-  std::unordered_map<size_t, Process> lanes_;  // by operation
-  int64_t next_ = 0;
-  size_t moved_ = 0;
-};
-
-void copy_description(const History& history, HistoryBuilder& builder) {
+Result<History> with_changed_times(const History& history,
+                                   const std::function<Nanos(Nanos)>& changed) {
+  HistoryBuilder builder;
   builder.set_header(history.header());
   builder.set_source(history.source());
   builder.allow_decreasing_times();
   for (const std::string& warning : history.warnings()) builder.warn(warning);
+  Position position = 0;
+  Result<void> added;
+  history.for_each_line([&](Op line) {
+    line.time = changed(line.time);
+    if (added) added = builder.add(line, history.place_of(position++));
+  });
+  if (!added) return added.error();
+  return builder.build();
+}
+
+Result<std::vector<Position>> positions_by_time(const History& history) {
+  auto events = client_events(history);
+  if (!events) return events.error();
+  add_other_lines(history, *events);
+  sort_events(history, *events);
+  std::vector<Position> order;
+  order.reserve(events->size());
+  for (const auto& [time, kind, id] : *events)
+    order.push_back(kind == EventKind::kOther        ? id
+                    : kind == EventKind::kInvocation ? history[id].invoke_position()
+                                                     : history[id].return_position());
+  return order;
 }
 
 }  // namespace
 
-Result<History> sorted_by_time(const History& history) {
-  auto events = client_events(history);
-  if (!events) return events.error();
-  const OtherLines others = other_lines(history);
-  for (uint32_t i = 0; i < others.size(); ++i)
-    events->push_back({others[i].second->time, EventKind::kOther, i});
-  sort_events(history, *events);
-
-  HistoryBuilder builder;
-  copy_description(history, builder);
-  ProcessLanes lanes(history);
-  for (const TimedEvent& event : *events) {
-    Op line;
-    Position position = 0;
-    if (event.kind == EventKind::kOther) {
-      line = *others[event.id].second;
-      position = others[event.id].first;
-    } else if (const Operation op = history[event.id]; event.kind == EventKind::kInvocation) {
-      line = op.invocation();
-      line.process = lanes.start(op);
-      position = op.invoke_position();
-    } else {
-      line = op.completion();
-      line.process = lanes.end(op);
-      position = op.return_position();
-    }
-    line.index = -1;
-    if (auto added = builder.add(line, history.place_of(position)); !added)
-      return input_error(
-          fmt::format("{}: after sorting by time: {}", history.source(), added.error().message));
-  }
-  if (lanes.moved() > 0)
-    builder.warn(
+Result<History> sorted_by_time(History&& history) {
+  const auto order = positions_by_time(history);
+  if (!order) return order.error();
+  if (auto sorted = history.sort_lines(*order); !sorted)
+    return input_error(
+        fmt::format("{}: after sorting by time: {}", history.source(), sorted.error().message));
+  if (const size_t moved = separate_overlaps(history); moved > 0)
+    history.warn(
         fmt::format("operations that overlap or touch another of their process got a new "
                     "process number and count as concurrent with it: {}",
-                    lanes.moved()));
-  return builder.build();
+                    moved));
+  return std::move(history);
+}
+
+Result<History> sorted_by_time(const History& history) {
+  auto copy = with_changed_times(history, std::identity());
+  if (!copy) return copy;
+  return sorted_by_time(std::move(*copy));
 }
 
 History starting_at_zero(const History& history) {
@@ -184,16 +192,12 @@ History starting_at_zero(const History& history) {
     if (line.time.count >= 0) earliest = std::min(earliest, line.time);
     if (line.time < kReturnsLast) latest = std::max(latest, line.time);
   });
-  HistoryBuilder builder;
-  copy_description(history, builder);
-  Position position = 0;
-  history.for_each_line([&](Op line) {
-    if (line.time == kReturnsLast) line.time = std::max(earliest, latest + Nanos{1});
-    if (line.time.count >= 0) line.time -= earliest;
-    const auto added = builder.add(line, history.place_of(position++));
-    ASSAY_CHECK(added.ok(), "%s", added.ok() ? "" : added.error().message.c_str());
+  auto shifted = with_changed_times(history, [&](Nanos time) {
+    if (time == kReturnsLast) time = std::max(earliest, latest + Nanos{1});
+    return time.count >= 0 ? time - earliest : time;
   });
-  return builder.build();
+  ASSAY_CHECK(shifted.ok(), "%s", shifted.ok() ? "" : shifted.error().message.c_str());
+  return std::move(*shifted);
 }
 
 }  // namespace assay

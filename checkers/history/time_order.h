@@ -1,4 +1,4 @@
-// Rebuilds a history in the order of its timestamps.
+// Puts a history in the order of its timestamps.
 #pragma once
 
 #include "checkers/history/history.h"
@@ -12,6 +12,7 @@ namespace assay {
 //
 // An input error if a client operation lacks a time or ends before it starts.
 Result<History> sorted_by_time(const History& history);
+Result<History> sorted_by_time(History&& history);  // spares the copy
 
 inline constexpr Nanos kReturnsLast{INT64_MAX - 1};
 

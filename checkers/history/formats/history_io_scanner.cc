@@ -330,8 +330,9 @@ bool LineScanner::symbol(Symbol& symbol) {
   if (!eat('"') || at_ == end_) return false;
   const uint64_t word = next8();
   const int size = std::countr_zero(special_bytes(word)) / 8;
-  if (size < 8 && (word >> (8 * size) & 0xff) == '"') {
-    const uint64_t text = word & ((uint64_t{1} << (8 * size)) - 1);  // holds no zero byte
+  if (size < end_ - at_ && at_[size] == '"') {
+    // It holds no zero byte.
+    const uint64_t text = size == 8 ? word : word & ((uint64_t{1} << (8 * size)) - 1);
     Known& known = known_[text * 0x9e3779b97f4a7c15 >> (64 - kKnownBits)];
     if (known.word != text)
       known = {text, Symbol(std::string_view(start, static_cast<size_t>(size)))};

@@ -249,7 +249,7 @@ Result<History> Intake::finish(const Result<void>& read, Place end, const char* 
   if (time_unit_ns_ > 1 || fields_.has_timestamps() ||
       (is_for_program() && shape_ == Shape::kOperations))
     history = starting_at_zero(*history);
-  if (sorts) return sorted_by_time(*history);
+  if (sorts) return sorted_by_time(std::move(*history));
   return history;
 }
 
