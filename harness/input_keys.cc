@@ -65,13 +65,14 @@ bool is_named_like_key(Symbol field) {
 
 enum class KeySigns : uint8_t { kNamed, kStrong, kWeak, kNone };
 
-// A key is in every call, and has several values. The signs are strong if those link different
-// requests, and are more than the names of clients or their nodes.
+// A key is in every call, and has several values, which are not the names of the operations. The
+// signs are strong if those link different requests, and are more than the names of clients or
+// their nodes.
 KeySigns signs_of_key(const History& history, Symbol field) {
   constexpr size_t kCallsThatRepeatAKey = 10;
   std::map<Symbol, size_t> first_calls;
   std::map<Process, Symbol> by_process;
-  bool links_requests = false, follows_client = true;
+  bool links_requests = false, follows_client = true, names_operation = true;
   for (size_t id = 0; id < history.size(); ++id) {
     const Value input = history[id].argument(), member = member_at(input, field.text());
     if (member.is_null()) return KeySigns::kNone;
@@ -79,8 +80,9 @@ KeySigns signs_of_key(const History& history, Symbol field) {
     const size_t first = first_calls.try_emplace(key, id).first->second;
     links_requests = links_requests || history[first].argument() != input;
     follows_client &= by_process.try_emplace(history[id].process(), key).first->second == key;
+    names_operation &= key == history[id].f();
   }
-  if (first_calls.size() == 1) return KeySigns::kNone;
+  if (first_calls.size() == 1 || names_operation) return KeySigns::kNone;
   if (first_calls.size() == history.size())
     return history.size() < kCallsThatRepeatAKey ? KeySigns::kWeak : KeySigns::kNone;
   if (is_named_like_key(field)) return KeySigns::kNamed;
@@ -119,6 +121,8 @@ Reading try_reading(const Result<History>& history, Budget budget) {
   budget.exhausted = [end, exhausted = budget.exhausted] {
     return exhausted() || std::chrono::steady_clock::now() > end;
   };
+  // A single answer could outlast the budget, and cost the verdict that was already reached.
+  program->give_up_when(budget.exhausted);
   const auto verdict = check_history(*history, {}, budget);
   if (!verdict || program->failure()) return {};
   return {verdict->safety, verdict->worst()->witness.value_or(Witness{}).operations};

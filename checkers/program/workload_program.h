@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -41,6 +42,8 @@ class WorkloadProgram {
   virtual std::string take_output() = 0;
   // Beyond this, a request returns an error with `over_memory_limit`, which is no failure.
   virtual void limit_memory(uint64_t bytes) = 0;
+  // Once this holds, it fails instead of waiting for an answer, and so does another() of it.
+  virtual void give_up_when(const std::function<bool()>& /*is_late*/) {}
 
   // All false if it has failed.
   const ProgramTraits& traits();

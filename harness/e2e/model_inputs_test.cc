@@ -193,6 +193,27 @@ TEST_F(ModelInputs, AKeyOfAnyNameIsNoticedButAClientsNameIsNone) {
   }
 }
 
+TEST_F(ModelInputs, AnotherReadingThatNeverAnswersLeavesTheVerdict) {
+  // Only with a state for each Node does the read find none.
+  const char* model = R"(def step(self, s, f, v):
+  while v['Kind'] == 'get' and s is None: __import__('time').sleep(1)
+  return (v['To'], None) if v['Kind'] == 'put' else (s, s))";
+  const char* history =
+      R"({"ClientId":0,"Input":{"Kind":"put","Node":"x","To":1},"Output":null,"Call":1,"Return":2}
+{"ClientId":1,"Input":{"Kind":"get","Node":"y","To":0},"Output":1,"Call":3,"Return":4})";
+  EXPECT_THAT(expect_exit(0, model, history, {"--budget", "6s"}),
+              testing::HasSubstr("each Node has its own and the history is undecided"));
+}
+
+TEST_F(ModelInputs, TheNameOfTheOperationIsNoKey) {
+  const char* model = "def step(self, s, f, v): return (v['To'], None) if f == 'put' else (s, s)";
+  const char* history =
+      R"({"ClientId":0,"Input":{"Op":"put","To":1},"Output":null,"Call":1,"Return":2}
+{"ClientId":0,"Input":{"Op":"put","To":2},"Output":null,"Call":3,"Return":4}
+{"ClientId":0,"Input":{"Op":"get"},"Output":2,"Call":5,"Return":6})";
+  EXPECT_THAT(expect_exit(0, model, history), testing::Not(testing::HasSubstr("--key-field")));
+}
+
 TEST_F(ModelInputs, AModelMayRelyOnTheOrderOfADict) {
   const char* cache = R"(initial = {}
  def step(self, s, f, v):

@@ -46,8 +46,11 @@ class PipedProgram final : public WorkloadProgram {
   ~PipedProgram() override { stop(); }
 
   std::shared_ptr<WorkloadProgram> another() const override {
-    return std::make_shared<PipedProgram>(argv_, options_);
+    auto other = std::make_shared<PipedProgram>(argv_, options_);
+    other->is_late_ = is_late_;
+    return other;
   }
+  void give_up_when(const std::function<bool()>& is_late) override { is_late_ = is_late; }
   void limit_memory(uint64_t bytes) override { memory_bytes_ = bytes; }
   std::string take_output() override {
     for (int i = 0; i < 100 && receive(false, 0);) ++i;
@@ -131,6 +134,7 @@ class PipedProgram final : public WorkloadProgram {
         request_stack_trace();
         return environment_error("no answer within " + format_duration(timeout));
       }
+      if (is_late_ && is_late_()) return environment_error("the time ran out");
       if (exceeds_memory()) {
         Error over = environment_error("it exceeded the memory limit");
         over.over_memory_limit = true;
@@ -225,6 +229,7 @@ class PipedProgram final : public WorkloadProgram {
   std::string output_;
   uint64_t memory_bytes_ = UINT64_MAX;
   Clock::time_point memory_due_;
+  std::function<bool()> is_late_;
 };
 
 bool names_its_interpreter(const std::string& file) {
