@@ -20,11 +20,14 @@ void ClusterExtent::merge(const ClusterExtent& other) {
 
 std::string ClusterExtent::text() const {
   std::vector<std::string> sizes;
-  if (fill_bytes > 0)
-    sizes.push_back(fmt::format("{:.1f} MB of fill", static_cast<double>(fill_bytes) / 1e6));
-  if (disk_bytes > 0)
-    sizes.push_back(
-        fmt::format("{:.1f} MB on one node's disk", static_cast<double>(disk_bytes) / 1e6));
+  const auto add = [&](int64_t bytes, std::string_view what) {
+    const double megabytes = static_cast<double>(bytes) / 1e6;
+    if (bytes > 0)
+      sizes.push_back(fmt::format("{}{:.1f} MB {}", megabytes < 0.1 ? "under " : "",
+                                  std::max(megabytes, 0.1), what));
+  };
+  add(fill_bytes, "of fill");
+  add(disk_bytes, "on one node's disk");
   return fmt::format("{} old, with {}{}", format_duration(seconds(age_ms / 1000)),
                      grouped(keys) + " keys",
                      sizes.empty() ? "" : fmt::format(" ({})", fmt::join(sizes, ", ")));
