@@ -1,5 +1,6 @@
 #include "harness/original_check.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 

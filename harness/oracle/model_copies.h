@@ -5,6 +5,7 @@
 #include <map>
 
 #include "checkers/history/op.h"
+#include "checkers/history/rng.h"
 #include "harness/oracle/design.h"
 #include "targets/api/loop.h"
 
