@@ -164,7 +164,8 @@ class Teller {
   }
   // "p3 read 4 from n2, 212 ms after …"
   std::string after(const Actor& earlier) const {
-    if (!earlier.timed()) return ", after ";
+    if (!earlier.timed() || subject_->operation.invoke_time() < earlier.operation.return_time())
+      return ", after ";
     return ", " +
            format_duration(subject_->operation.invoke_time() - earlier.operation.return_time()) +
            " after ";
@@ -197,7 +198,7 @@ class Teller {
         const Actor writer = actor(*later);
         headline_ += ": " + writer.process() + " began to write it only ";
         headline_ +=
-            writer.timed()
+            writer.timed() && writer.operation.invoke_time() >= reader.operation.return_time()
                 ? format_duration(writer.operation.invoke_time() - reader.operation.return_time()) +
                       " after that"
                 : "afterwards";
@@ -493,7 +494,8 @@ Story tell(const History& history, const KeyHistory& key, const Problem& problem
 }
 
 std::string exact_point(Nanos t) {
-  const int64_t ms = (t.count + 500'000) / 1'000'000;
+  if (t.count < 0 || t == kNever) return "an unknown time";
+  const int64_t ms = (t.count / 500'000 + 1) / 2;
   std::string digits = std::to_string(ms % 1'000);
   digits.insert(0, 3 - digits.size(), '0');
   return std::to_string(ms / 1'000) + "." + digits + " s";

@@ -144,7 +144,7 @@ class GeneralTeller {
     return text + ", but no operation changed the state from " + shortened(core_.states[0]);
   }
   std::string after(const Operation& earlier, const Operation& later) const {
-    if (!is_timed(later)) return ", after ";
+    if (!is_timed(later) || later.invoke_time() < earlier.return_time()) return ", after ";
     return ", " + format_duration(later.invoke_time() - earlier.return_time()) + " after ";
   }
   bool is_timed(const Operation& operation) const {
@@ -152,6 +152,12 @@ class GeneralTeller {
   }
   std::string line(const Operation& operation) const {
     std::string text = did(operation);
+    if (operation.return_position() == kOpen) {
+      return text + " (from " +
+             (is_timed(operation) ? exact_point(operation.invoke_time())
+                                  : "index " + std::to_string(operation.invoke_index())) +
+             " on)";
+    }
     if (is_timed(operation)) {
       return text + " (" + exact_point(operation.invoke_time()) + " to " +
              exact_point(operation.return_time()) + ")";
