@@ -35,6 +35,7 @@ assay_module(harness_e2e_sim PLANTED ALONE FOLDERS e2e/sim DEPS harness_e2e TEST
 assay_module(harness_oracle PLANTED FOLDERS oracle DEPS harness OPTIMIZED oracle/oracle_test.cc)
 
 assay_script_test(EveryLinkInTheManualResolves 120 ${CMAKE_CURRENT_SOURCE_DIR}/e2e/docs_test.py)
+assay_script_test(OutputsEqualTheGoldenFiles 300 ${CMAKE_CURRENT_SOURCE_DIR}/e2e/golden_test.py $<TARGET_FILE:assay>)
 assay_script_test(TheLibrariesInstallWithTheirTools 600 ${libraries}/packages_test.py $<TARGET_FILE:assay>)
 assay_script_test(RankingCasesRefusesAnUnknownBug 60 ${CMAKE_CURRENT_SOURCE_DIR}/suite/calibrate/rank_cases_test.py $<TARGET_FILE:assay>)
 foreach(preset dev asan fuzz)
