@@ -23,6 +23,8 @@ std::span<const OptionRoleInfo> all_option_roles() {
       {kSmallChunks, "small-chunks", "a snapshot is sent in many pieces"},
       {kSmallStorage, "small-storage",
        "a few megabytes of data exceed its buffers, files, shards and retention"},
+      {kBoundedHistory, "bounded-history",
+       "old revisions and logs are soon discarded; every soak has this tuning"},
   };
   return kRoles;
 }

@@ -26,6 +26,7 @@ enum class OptionRole : uint8_t {
   kEmptyLog,
   kSmallChunks,
   kSmallStorage,
+  kBoundedHistory,
 };
 
 struct OptionRoleInfo {

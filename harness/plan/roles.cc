@@ -36,7 +36,9 @@ std::optional<int64_t> scaled_ms(std::string_view text, Nanos election_timeout) 
 
 TestSpec with_role_settings(TestSpec spec, uint64_t seed, const TargetInfo& target) {
   const Rng rng = Rng(seed).stream("stress");
-  for (const OptionRole role : roles_by_precedence(spec)) {
+  std::vector<OptionRole> roles = roles_by_precedence(spec);
+  if (spec.soak) roles.push_back(OptionRole::kBoundedHistory);  // or it would reach any quota
+  for (const OptionRole role : roles) {
     std::map<std::string, std::string> picked;
     for (const SettingInfo& option : target.options)
       if (const auto values = values_for_role(option, role); !values.empty())

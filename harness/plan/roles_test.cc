@@ -37,6 +37,16 @@ TEST(Roles, EveryTargetAcceptsWhatItMapsAlsoUnderStress) {
   }
 }
 
+TEST(Roles, ASoakOfEtcdCompactsUnlessTheUserSaysOtherwise) {
+  TestSpec spec{.target = "etcd"};
+  spec.soak = seconds(600);
+  for (uint64_t seed = 1; seed <= 8; ++seed)
+    EXPECT_THAT(with_role_settings(spec, seed, *find_target("etcd")).set.at("etcd.compaction"),
+                testing::StartsWith("periodic:"));
+  spec.set["etcd.compaction"] = "off";
+  EXPECT_EQ(with_role_settings(spec, 1, *find_target("etcd")).set.at("etcd.compaction"), "off");
+}
+
 TEST(Roles, ADescriptionsClaimFollowsTheOptionThatARoleSets) {
   const auto made =
       target_with_roles(*find_target("zookeeper"), {.roles = {OptionRole::kFastElections}});

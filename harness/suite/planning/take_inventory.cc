@@ -395,7 +395,7 @@ class InventoryTaker {
 
   void add_roles() {
     for (const OptionRoleInfo& role : all_option_roles())
-      if (role.role != OptionRole::kStress &&
+      if (role.role != OptionRole::kStress && role.role != OptionRole::kBoundedHistory &&
           unmapped_roles({.roles = {role.role}}, fitter_.info()).empty())
         add({.id = {ItemKind::kRole, std::string(role.name)}}, "");
   }

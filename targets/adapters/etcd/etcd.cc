@@ -306,7 +306,8 @@ TargetInfo etcd_target() {
                {{kFastElections, {"300"}}, {kSlowElections, {"1000"}}}},
               {"compaction", kDrawn, "auto-compaction: off, periodic:TIME or revision:N (drawn: "
                                      "random)", false, {},
-               {"periodic:1s", "periodic:2s"}, kCompactionOff, {{kManualCompaction, {kCompactionOff}}}},
+               {"periodic:1s", "periodic:2s"}, kCompactionOff, 
+               {{kManualCompaction, {kCompactionOff}}, {kBoundedHistory, {"periodic:2s", "periodic:10s"}}}},
               {.name = "compaction-batch", .fallback = kEtcdDefault,
                .summary = "revisions that a compaction deletes per commit", .roles = {{kSlowCompaction, {"1"}}}},
               {.name = "progress-requests", .fallback = "false",
