@@ -31,6 +31,8 @@ std::optional<RunOutcome> parse_outcome(std::string_view word) {
 RunOutcome RunAttempt::outcome() const {
   // A proven violation stands, whatever happened to the run afterwards.
   if (verdict && verdict->safety == Safety::kInvalid) return RunOutcome::kInvalid;
+  if (verdict && verdict->progress == Progress::kBlocked && code == kExitInterrupted)
+    return RunOutcome::kBlocked;
   const bool completed = code != kExitHarness && code != kExitInterrupted;
   return parse_outcome(verdict && completed ? to_string(verdict->word()) : word_of(code))
       .value_or(RunOutcome::kFailed);
