@@ -290,6 +290,9 @@ void Agent::check_lifeline() {
     if (poll(&input, 1, 0) == 0 && loop_.now() - last_input_ > lifeline_) {
       return end(3, "no input for " + std::to_string(to_ms(lifeline_) / 1'000) + " s");
     }
+    // A host learns that its connection was reset only when it sends something.
+    if (const Nanos silence = loop_.now() - last_input_; silence > kLifeline && to_ms(silence) % 5'000 < 500)
+      log("no input for " + std::to_string(to_ms(silence) / 1'000) + " s");
     check_lifeline();
   });
 }
