@@ -73,6 +73,8 @@ FactRow fact_row(FactKind kind, const FactScope& scope) {
       return {"outage", "outages", {{"availability"}, {"readable"}}};
     case FactKind::kCopy:
       return {"backup", "backups", {{"fill"}}};
+    case FactKind::kSoak:
+      return {"part of a soak", "parts of a soak", {}};
     case FactKind::kCount:
       break;
   }

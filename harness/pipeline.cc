@@ -77,7 +77,7 @@ ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& cons
     if (auto drawn = plan.own_workload->design().draw({{}, 1, rng}); !drawn) return failed(drawn.error(), console);
 
   SpaceReserve for_verdict(folder->path(), 512 << 10);  // in case the disk fills during the run
-  LiveRun live(plan, *folder, console);
+  LiveRun live(plan, *folder, console, {known, test_case});
   Recorded recorded = live.record();
 
   ExitCode code = kExitHarness;

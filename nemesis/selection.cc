@@ -25,7 +25,7 @@ std::string option_prefix(const Nemesis& nemesis) { return fmt::format("{}.", ne
 }  // namespace
 
 const Nemesis* find_nemesis(std::string_view kind,
-                            const std::vector<std::unique_ptr<Nemesis>>& custom) {
+                            const std::vector<std::shared_ptr<Nemesis>>& custom) {
   const Nemesis* built_in = find_nemesis(kind);
   if (built_in != nullptr && !yields_its_name(built_in)) return built_in;
   for (const auto& fault : custom)
@@ -71,7 +71,7 @@ std::vector<const Nemesis*> script_nemeses(const Powers& powers) {
 }
 
 const Nemesis* nemesis_of_step(const Value& step,
-                               const std::vector<std::unique_ptr<Nemesis>>& custom) {
+                               const std::vector<std::shared_ptr<Nemesis>>& custom) {
   const auto read = read_script_step(step);
   if (!read || !read->is_fault()) return nullptr;
   if (step["fault"].is_null()) return find_nemesis(read->fault);
@@ -80,7 +80,7 @@ const Nemesis* nemesis_of_step(const Value& step,
 }
 
 std::vector<const Nemesis*> nemeses_in_script(const Value& script,
-                                              const std::vector<std::unique_ptr<Nemesis>>& custom) {
+                                              const std::vector<std::shared_ptr<Nemesis>>& custom) {
   std::vector<const Nemesis*> started;
   if (!script.is_array()) return started;
   for (const Value& step : script.as_array()) {

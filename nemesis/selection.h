@@ -11,7 +11,7 @@ namespace assay {
 
 // The fault that a name means for a target with these custom faults; nullptr if there is none.
 const Nemesis* find_nemesis(std::string_view kind,
-                            const std::vector<std::unique_ptr<Nemesis>>& custom);
+                            const std::vector<std::shared_ptr<Nemesis>>& custom);
 
 // The plainest built-in fault with an effect: kill for kCrash. The effect must not be kOther.
 const Nemesis& standard_nemesis(FaultEffect effect);
@@ -23,10 +23,10 @@ std::vector<const Nemesis*> default_nemeses();
 std::vector<const Nemesis*> script_nemeses(const Powers& powers);
 // The faults that the steps of a script start, each once.
 std::vector<const Nemesis*> nemeses_in_script(const Value& script,
-                                              const std::vector<std::unique_ptr<Nemesis>>& custom);
+                                              const std::vector<std::shared_ptr<Nemesis>>& custom);
 // The fault that a step starts or stops; nullptr if there is none.
 const Nemesis* nemesis_of_step(const Value& step,
-                               const std::vector<std::unique_ptr<Nemesis>>& custom);
+                               const std::vector<std::shared_ptr<Nemesis>>& custom);
 
 // A fault's options among a run's settings, without the "KIND." prefix.
 FaultSettings options_in(const FaultSettings& run_settings, const Nemesis& nemesis);

@@ -81,7 +81,7 @@ TEST(FaultOptions, AdaptToTheSite) {
 TEST(FaultSelection, OnlyLaterFaultsYieldTheirNames) {
   std::vector<std::string_view> yielding;
   for (const Nemesis* nemesis : all_nemeses()) {
-    std::vector<std::unique_ptr<Nemesis>> custom;
+    std::vector<std::shared_ptr<Nemesis>> custom;
     custom.push_back(own_nemesis({.kind = std::string(nemesis->kind())}));
     if (find_nemesis(nemesis->kind(), custom) != nemesis) yielding.push_back(nemesis->kind());
   }

@@ -5,6 +5,7 @@
 #include <cmath>
 #include <functional>
 
+#include "checkers/cluster/soak.h"
 #include "checkers/history/formatting.h"
 #include "results/report/markup.h"
 
@@ -163,7 +164,10 @@ RequirementResults check_requirements(const History& history) {
   const auto texts = requirement_texts(history.header().raw["spec"]);
   if (texts.empty()) return {};
   const Performance performance = measure_performance(history);
-  return check_requirements(texts, {Repetition{&performance}});
+  RequirementResults results = check_requirements(texts, {Repetition{&performance}});
+  if (const auto soak = soak_record(history.header()))
+    std::ranges::move(requirements_from_value(soak->requirements), std::back_inserter(results));
+  return combine_requirements(texts, results);
 }
 
 RequirementResults combine_requirements(const std::vector<std::string>& texts,

@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "checkers/history/history_io.h"
+#include "checkers/history/test_history.h"
+
 namespace assay::requirement_test {
 namespace {
 
@@ -47,6 +50,15 @@ TEST(Requirements, StoredRunsCombineToTheWorstThatWasMeasured) {
   const auto all = combine_requirements({"p99<50ms", "p50<1s"}, requirements_from_value(stored));
   EXPECT_EQ(all.at(0).line(), "requirement p99<50ms: met (40.0 ms)");
   EXPECT_EQ(all.at(1).line(), "requirement p50<1s: MISSED (not measured)");
+}
+
+TEST(Requirements, ASoakKeepsTheWorstOfAllItsSegments) {
+  History history = history_of("");
+  history.mutable_header().raw =
+      *parse_value(R"({"rules": 7, "spec": {"require": ["write-gap<2s@power-loss"]},
+      "soak": {"requirements": [{"require": "write-gap<2s@power-loss", "value": 1.5, "bound": "exact"}]}})");
+  EXPECT_EQ(check_requirements(history).at(0).line(),
+            "requirement write-gap<2s@power-loss: met (1.50 s)");
 }
 
 }  // namespace

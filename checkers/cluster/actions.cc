@@ -67,8 +67,12 @@ class Action {
         traits_.once == true
             ? any_call(&Call::is_done)
             : any_call([](const Call& call) { return call.in_audit && call.is_done(); });
-    const auto is_audited = [](const Calls& calls) {
-      return calls.back().in_audit && !calls.back().is_done();
+    // An audit that was cut short has not waited for the lease of an interrupted call.
+    const auto is_audited = [is_whole = ended_early(history_).empty()](const Calls& calls) {
+      const Call& last = calls.back();
+      return last.in_audit && !last.is_done() &&
+             (is_whole ||
+              last.end - std::ranges::find(calls, true, &Call::in_audit)->begin >= seconds(60));
     };
     if (!recovers && is_audited(calls_) && is_stuck(calls_)) return verdict.add(stuck(calls_));
     for (const auto& [node, calls] : by_node_)

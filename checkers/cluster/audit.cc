@@ -143,13 +143,13 @@ std::vector<Unserved> AuditLedger::unserved() const {
   return all;
 }
 
-FinalReadAudit::FinalReadAudit(const History& history) {
+FinalReadAudit::FinalReadAudit(const History& history, std::string_view phase) {
   AuditLedger ledger(Topology(history.header()).client_nodes().size());
   std::map<std::pair<Symbol, Symbol>, std::pair<Value, Token>> answers;  // the latest
   std::set<Symbol> asked_nodes, asked_keys;
   for (size_t id = 0; id < history.size(); ++id) {
     const Operation op = history[id];
-    if (phase_of(op) != "final" || op.return_position() == kOpen) continue;
+    if (phase_of(op) != phase || op.return_position() == kOpen) continue;
     ok += op.type() == OpType::kOk;
     asked_nodes.insert(op.node());
     if (is_queue_call(op.f())) continue;

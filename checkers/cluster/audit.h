@@ -60,7 +60,7 @@ class AuditLedger {
 
 // The final reads of a history. A queue's drain is left to the queue checker.
 struct FinalReadAudit {
-  explicit FinalReadAudit(const History& history);
+  explicit FinalReadAudit(const History& history, std::string_view phase = "final");
 
   std::vector<Unserved> unread;  // never answered by that node; `kind` names the key
   int64_t ok = 0;

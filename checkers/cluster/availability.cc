@@ -326,15 +326,19 @@ class ProgressCheck {
     }
   }
 
-  // False if it stays open: no store claims to take its largest value within the timeout.
+  // False if it stays open.
   bool audit_largest_value() {
     static const Symbol timeout("timeout");
-    bool stored = false, timed_out = false;
+    bool stored = false;
+    int attempts = 0, timeouts = 0;
     for (size_t id = 0; id < history_.size(); ++id) {
       if (requests_[id].audit != AuditWrite::kLargestValue) continue;
       stored |= history_[id].type() == OpType::kOk;
-      timed_out |= history_[id].error_class() == timeout;
+      attempts += requests_[id].outcome != RequestOutcome::kRedirected;
+      timeouts += history_[id].error_class() == timeout;
     }
+    const bool timed_out =
+        has_segment_rules(header_) && !stored ? mostly_timed_out(timeouts, attempts) : timeouts > 0;
     if (stored) verdict_.counts.emplace_back(count_name::kLargestValuesStored, 1);
     if (timed_out && !stored)
       verdict_.facts.emplace_back(
@@ -347,15 +351,20 @@ class ProgressCheck {
     const FinalReadAudit finals(history_);
     if (finals.nodes == 0) return;
     verdict_.counts.emplace_back("final operations ok", finals.ok);
+    report_unread(finals, "final reads");
+    report_unread(FinalReadAudit(history_, kAfterActions), "reads that followed the last actions,");
+    seen_.push_back("final operations succeeded on " + counted(finals.nodes, "node", "nodes"));
+  }
+
+  void report_unread(const FinalReadAudit& reads, std::string_view which) {
     std::map<std::string_view, std::vector<Unserved>> by_node;
-    for (const Unserved& one : finals.unread) by_node[one.node.text()].push_back(one);
+    for (const Unserved& one : reads.unread) by_node[one.node.text()].push_back(one);
     for (const auto& [node, unread] : by_node)
       report_node(Symbol(node),
-                  fmt::format("{} did not answer the final reads of {} of {}, such as {}",
-                              name_of(Symbol(node)), unread.size(),
-                              counted(finals.keys, "key", "keys"), unread.front().kind.text()),
-                  finals.progress, std::ranges::max(unread, {}, &Unserved::end).end);
-    seen_.push_back("final operations succeeded on " + counted(finals.nodes, "node", "nodes"));
+                  fmt::format("{} did not answer the {} of {} of {}, such as {}",
+                              name_of(Symbol(node)), which, unread.size(),
+                              counted(reads.keys, "key", "keys"), unread.front().kind.text()),
+                  reads.progress, std::ranges::max(unread, {}, &Unserved::end).end);
   }
 
   static std::string name_of(Symbol node) {

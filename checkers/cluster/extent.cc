@@ -40,8 +40,8 @@ void count_extent(const History& history, Verdict& stats) {
     if (history[id].type() == OpType::kOk) keys.insert(history[id].key());
   const FillSize fill = fill_size(history).value_or(FillSize{});
   // What follows the last operation may be another cluster: a restored one.
-  const Nanos age = soak_record(history.header()).value_or(SoakRecord{}).age +
-                    history[history.size() - 1].invoke_time();
+  const SoakRecord soak = soak_record(history.header()).value_or(SoakRecord{});
+  const Nanos age = soak.age - soak.born + history[history.size() - 1].invoke_time();
   ClusterExtent extent{
       .age_ms = to_ms(age),
       .keys = std::ssize(keys) - 1 + fill.keys,

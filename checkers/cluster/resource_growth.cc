@@ -7,6 +7,7 @@
 #include "checkers/cluster/latency.h"
 #include "checkers/cluster/soak.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay {
@@ -56,6 +57,14 @@ std::string growth_of_node(Samples samples, const ResourceInfo& info) {
     first = end;
   }
   return line;
+}
+
+// Each restart hides a leak.
+bool has_old_process(Samples samples) {
+  std::map<int64_t, Nanos> first;
+  return std::ranges::any_of(samples, [&](const UsageSample& sample) {
+    return sample.age - first.try_emplace(sample.pid, sample.age).first->second >= kGrowthSpanMin;
+  });
 }
 
 std::optional<Nanos> latency_between(const History& history, Nanos from, Nanos to,
@@ -135,13 +144,15 @@ std::optional<std::vector<std::string>> measured_growth(const History& history) 
   for (const UsageSample& sample : usage_samples(history))
     if (sample.age >= steady) by_node[sample.node.text()].push_back(sample);
   std::vector<std::string> lines{resource_growth::slowdown_after_faults(history)};
-  bool can_tell = false;
+  bool can_tell = false, has_young_node = false;
   for (const auto& [node, samples] : by_node) {
     can_tell |= samples.back().age - samples.front().age >= kGrowthSpanMin;
+    has_young_node |= !node.empty() && !resource_growth::has_old_process(samples);
     for (const ResourceInfo& info : kResources)
       lines.push_back(resource_growth::growth_of_node(samples, info));
   }
   std::erase(lines, "");
+  if (has_young_node && has_segment_rules(history.header())) can_tell = false;
   return can_tell || !lines.empty() ? std::optional(lines) : std::nullopt;
 }
 

@@ -40,6 +40,19 @@ TEST(ResourceGrowth, FollowsANodeAcrossRestarts) {
   EXPECT_EQ(thinned(usage_samples(history), seconds(5)).at(1).amounts[kDiskUse], 5 << 20);
 }
 
+TEST(ResourceGrowth, IsNotMeasuredIfNoProcessOfANodeLivedLong) {
+  for (const int life_s : {100, 150}) {
+    std::string text;
+    for (int second = 0; second <= 300; ++second)
+      text +=
+          fmt::format("observer info usage {{\"node\":\"n1\",\"pid\":{},\"memory\":1}} time={}s\n",
+                      second / life_s, second);
+    History history = history_of(text);
+    history.mutable_header().workload = "register";
+    EXPECT_EQ(measured_growth(history).has_value(), life_s == 150);
+  }
+}
+
 TEST(ResourceGrowth, IgnoresPlateausStepsNoiseAndShortRuns) {
   using testing::IsEmpty;
   EXPECT_THAT(growth_of("memory", 300, [](int64_t s) { return std::min<int64_t>(s, 150) << 20; }),

@@ -36,6 +36,45 @@ void read_usage_row(const Value& row, std::vector<UsageSample>& samples) {
                  samples.back().amounts.begin(), soak_number);
 }
 
+void add_earlier_findings(const SoakRecord& soak, Verdict& verdict) {
+  for (const EarlierFinding& finding : soak.findings) {
+    Verdict part{.name = finding.check,
+                 .reason = finding.text,
+                 .anomalies = {{.variant = finding.variant, .end = {}}}};
+    if (finding.is_blocked) {
+      part.progress = Progress::kBlocked;
+    } else {
+      part.safety = Safety::kInvalid;
+      part.witness = Witness{.lines = {finding.text}};
+    }
+    verdict.add(std::move(part));
+  }
+  // Only so that a known failure which is limited to some faults still applies.
+  for (const auto& [kind, count] : soak.faults)
+    if (!soak.findings.empty()) verdict.faults.push_back({.kind = kind, .took_effect = count});
+}
+
+void account_for_goals(const History& history, SoakRecord soak, bool stopped, Verdict& verdict) {
+  for (const FaultInterval& fault : fault_intervals(history)) soak.faults[fault.kind] += fault.bit;
+  std::vector<std::string> missed;
+  for (const auto& [kind, count] : soak.faults) {
+    verdict.counts.emplace_back(kind, count);
+    if (count == 0) missed.push_back(kind);
+  }
+  if (!has_segment_rules(history.header())) {
+    for (const std::string& kind : missed)
+      verdict.facts.emplace_back(fact::kNotTested, kind + ": it took effect in no segment");
+  } else if (stopped) {
+    leave_unchecked({FactKind::kSoak, fmt::format("the soak of {} stopped after {}",
+                                                  history.header().raw["spec"].text_or("soak", ""),
+                                                  format_duration(soak.age + history.end_time()))},
+                    verdict);
+  } else if (!missed.empty()) {
+    leave_unchecked({FactKind::kSoak, listed(missed) + " took effect in no segment of the soak"},
+                    verdict);
+  }
+}
+
 class SoakChecker final : public Checker {
  public:
   std::string_view name() const override { return "soak"; }
@@ -56,30 +95,27 @@ class SoakChecker final : public Checker {
         soak->segment == 1
             ? "this is the first segment of a soak"
             : fmt::format(
-                  "{} with {} operations and {} showed no violation before this {}; valid "
+                  "{} with {} operations and {} showed no {}violation before this {}; valid "
                   "segments: {} of {}",
                   format_duration(soak->age), grouped(soak->operations),
-                  counted(faults, "fault", "faults"),
+                  counted(faults, "fault", "faults"), soak->findings.empty() ? "" : "new ",
                   soak->is_last ? "last segment" : fmt::format("segment {}", soak->segment),
                   soak->valid, soak->segment - 1);
     verdict.facts.emplace_back(kSoakMember, verdict.reason);
     verdict.reason = fmt::format("the cluster went through a soak of {} in {}",
                                  format_duration(soak->age + history.end_time()),
                                  counted(soak->segment, "segment", "segments"));
-    for (const FaultInterval& fault : fault_intervals(history))
-      soak->faults[fault.kind] += fault.bit;
-    for (const auto& [kind, count] : soak->faults) {
-      verdict.counts.emplace_back(kind, count);
-      if (count == 0)
-        verdict.facts.emplace_back(fact::kNotTested, kind + ": it took effect in no segment");
-    }
+    const bool stopped = std::ranges::any_of(history.observations(), [](const Observation& line) {
+      return line.op.f.text() == kSoakStopLine;
+    });
+    account_for_goals(history, *soak, stopped, verdict);
     for (const Unchecked& facts : soak->unchecked) leave_unchecked(facts, verdict);
-    const auto stops = [](const Observation& line) { return line.op.f.text() == kSoakStopLine; };
-    if (!soak->is_last && std::ranges::none_of(history.observations(), stops)) {
+    if (!soak->is_last && !stopped) {
       verdict.progress = Progress::kUnknown;
       verdict.reason = "the soak did not reach its end";
       verdict.facts.emplace_back(fact::kRemedy, "let it run to its end, or use a shorter `--soak`");
     }
+    add_earlier_findings(*soak, verdict);
     return verdict;
   }
 };
@@ -92,6 +128,12 @@ Value to_value(const SoakRecord& record) {
   Value::Array unchecked(record.unchecked.size()), usage(record.usage.size());
   std::ranges::transform(record.unchecked, unchecked.begin(), unchecked_to_value);
   std::ranges::transform(record.usage, usage.begin(), usage_row);
+  Value::Array findings;
+  for (const EarlierFinding& finding : record.findings)
+    findings.push_back(Value::object({{Symbol("check"), finding.check},
+                                      {Symbol("variant"), finding.variant},
+                                      {Symbol("text"), finding.text},
+                                      {Symbol("blocked"), finding.is_blocked}}));
   return Value::object({{Symbol("segment"), record.segment},
                         {Symbol("last"), record.is_last},
                         {Symbol("age_ms"), to_ms(record.age)},
@@ -100,7 +142,10 @@ Value to_value(const SoakRecord& record) {
                         {Symbol("operations"), record.operations},
                         {Symbol("faults"), Value::object(std::move(faults))},
                         {Symbol("unchecked"), Value::array(std::move(unchecked))},
-                        {Symbol("usage"), Value::array(std::move(usage))}});
+                        {Symbol("usage"), Value::array(std::move(usage))},
+                        {Symbol("findings"), Value::array(std::move(findings))},
+                        {Symbol("requirements"), record.requirements},
+                        {Symbol("born_ms"), to_ms(record.born)}});
 }
 
 std::optional<SoakRecord> soak_record(const HistoryHeader& header) {
@@ -120,6 +165,13 @@ std::optional<SoakRecord> soak_record(const HistoryHeader& header) {
       record.unchecked.push_back(unchecked_from_value(facts));
   if (value["usage"].is_array())
     for (const Value& row : value["usage"].as_array()) read_usage_row(row, record.usage);
+  if (value["findings"].is_array())
+    for (const Value& one : value["findings"].as_array())
+      record.findings.push_back(
+          {std::string(one.text_or("check", "")), std::string(one.text_or("variant", "")),
+           std::string(one.text_or("text", "")), one.bool_or("blocked", false)});
+  record.requirements = value["requirements"];
+  record.born = milliseconds(soak_number(value["born_ms"]));
   return record;
 }
 

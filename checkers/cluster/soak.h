@@ -1,5 +1,5 @@
-// A soak is a series of histories, its segments, on one cluster. The header of each says what the
-// earlier ones have shown, so that it can be checked and reported without them.
+// A soak is a series of histories, its segments, on one cluster for as long as that lasts. The
+// header of each says what the earlier ones have shown, so it can be checked without them.
 #pragma once
 
 #include <map>
@@ -13,10 +13,17 @@ inline constexpr const char* kSoakMember = "soak";
 // An observer line: the driver ended the soak because of this segment.
 inline constexpr std::string_view kSoakStopLine = "soak-stopped";
 
+// A known failure, past which the soak went on. The verdict has it as a part, named like its check.
+struct EarlierFinding {
+  std::string check, variant, text;
+  bool is_blocked = false;
+  std::string fingerprint;  // only while the soak runs
+};
+
 struct SoakRecord {
   int64_t segment = 1;
   bool is_last = false;
-  Nanos age;           // of the cluster, at this history's time 0
+  Nanos age;           // of the soak, at this history's time 0
   Nanos steady_since;  // the age at which the fill stopped growing
 
   // Of the earlier segments.
@@ -25,6 +32,9 @@ struct SoakRecord {
   std::map<std::string, int64_t> faults;  // that took effect, for every kind of the soak
   std::vector<Unchecked> unchecked;
   std::vector<UsageSample> usage;
+  std::vector<EarlierFinding> findings;
+  Value requirements;  // the worst measurements, as in a certificate
+  Nanos born;          // the age at which this cluster began
 };
 
 Value to_value(const SoakRecord& record);

@@ -17,6 +17,15 @@ inline constexpr std::array<std::string_view, 3> kAuditWriteNames = {"old-key", 
 // --vary-values gives this key's values the size that the store claims.
 inline constexpr std::string_view kLargestValueKey = "limit";
 
+// The phase of the reads that follow the audit's actions. They are no final reads, which they would
+// replace, because an action may repair what those found.
+inline constexpr std::string_view kAfterActions = "after-actions";
+
+// No store claims to take its largest value within the timeout, but it must not keep refusing it.
+inline bool mostly_timed_out(int timeouts, int attempts) {
+  return timeouts > 0 && timeouts * 2 >= attempts;
+}
+
 inline Value audit_extra(AuditWrite purpose) {
   return Value::object({{Symbol("audit"), kAuditWriteNames.at(static_cast<size_t>(purpose))}});
 }

@@ -1,5 +1,5 @@
-// What a history holds of the fill (docs/aging.md). Its requests are too many to record, so the
-// driver checks each answer as it arrives, and writes these observer lines.
+// What a history holds of the fill (docs/aging.md). Its requests are too many to record, so one
+// observer line sums up the answers that match. Each error and each mismatch is there.
 #pragma once
 
 #include <string>
@@ -16,14 +16,23 @@ inline const Symbol list_view{"list-view"};  // as list; the invocation's value 
 
 inline bool is_fill_call(Symbol op) { return op == f::load || op == f::list_view; }
 
-inline constexpr std::string_view kFillLine = "fill", kCopyLine = "copy";
+inline constexpr std::string_view kFillLine = "fill", kCopyLine = "copy",
+                                  kFillErrorLine = "fill-error";
 
 struct FillSize {
   int64_t keys = 0;
   int64_t bytes = 0;       // of their values
   int64_t loaded = 0;      // writes that were part of an acknowledged `load`
   std::string stalled;     // the last error, if the store stopped taking keys
-  std::string load_error;  // if `load` never worked
+  std::string load_error;  // if `load` never worked; only under rules 6
+  int64_t backups = 0;     // that succeeded, and could be restored
+};
+
+// A request that failed, and was not redirected.
+struct FillError {
+  Symbol f, node, key, error_class;
+  std::string text;
+  Nanos time = {};  // of the line
 };
 
 enum class CopyKind : uint8_t { kKeys, kView, kRestore };
@@ -37,13 +46,22 @@ enum class CopyFlaw : uint8_t {
   kTorn,        // a backup of no single instant
   kFailed,      // a backup that cannot be restored
   kStuck,       // a copy that may lag stopped catching up
-  kUnserved,    // requests kept failing
+  kUnserved,    // reads kept failing, or a restored cluster's requests
   kUndecided,   // time ran out
   kUndeclared,  // only a declaration would make it a violation
+  kEmpty,       // a backup without any key
+  kRefused,     // changes kept failing
 };
 
 std::string_view to_string(CopyKind kind);
 std::string_view to_string(CopyFlaw flaw);
+
+// An answer for one key, and those that the ledger allowed.
+struct KeyMismatch {
+  std::string key, found;
+  std::vector<std::string> expected;
+  std::string text;
+};
 
 // The result of reading the fill from the nodes, a view or a restored backup.
 struct CopyCheck {
@@ -53,11 +71,14 @@ struct CopyCheck {
   std::string text;
   Nanos since = {};  // how long before this line the wait began, or the backup ended
   Nanos time = {};   // of the line
+  std::vector<KeyMismatch> mismatches;  // on which its flaw rests
 };
 
 Value to_value(const FillSize& size);
+Value to_value(const FillError& error);
 Value to_value(const CopyCheck& check);
 std::optional<FillSize> fill_size(const History& history);  // the latest
+std::vector<FillError> fill_errors(const History& history);
 std::vector<CopyCheck> copy_checks(const History& history);
 
 }  // namespace assay

@@ -15,6 +15,9 @@ inline constexpr int64_t kAuditRules = 4;
 inline constexpr int64_t kClaimRules = 5;
 // Since these, every recorded fact is checked or counted as unchecked (checkers/fact_table.h).
 inline constexpr int64_t kEvidenceRules = 6;
+// Since these, a soak owes its faults and its time, growth needs a process that lived long, and one
+// timeout no longer excuses a refused value of the claimed size.
+inline constexpr int64_t kSegmentRules = 7;
 
 inline bool is_audited_run(const HistoryHeader& header) {
   return header.raw.int_or("rules", 0) >= kAuditRules;
@@ -34,6 +37,11 @@ inline bool has_claim_rules(const HistoryHeader& header) {
 inline bool has_evidence_rules(const HistoryHeader& header) {
   return header.raw["spec"].is_object() ? header.raw.int_or("rules", 0) >= kEvidenceRules
                                         : !header.workload.empty();
+}
+
+inline bool has_segment_rules(const HistoryHeader& header) {
+  return has_evidence_rules(header) &&
+         (!header.raw["spec"].is_object() || header.raw.int_or("rules", 0) >= kSegmentRules);
 }
 
 }  // namespace assay

@@ -8,7 +8,7 @@ namespace assay {
 namespace {
 
 constexpr std::string_view kFactKindNames[] = {"answer", "exit", "action", "hash",
-                                               "source", "gap",  "copy"};
+                                               "source", "gap",  "copy",   "soak"};
 static_assert(std::size(kFactKindNames) == static_cast<size_t>(FactKind::kCount));
 
 }  // namespace

@@ -17,6 +17,7 @@ enum class FactKind : uint8_t {
   kSource,  // a log, an SDK's output, a file of claims.code or a sanitizer
   kGap,     // a time without answers
   kCopy,    // a restored backup
+  kSoak,    // time or faults that a soak left out
   kCount,
 };
 

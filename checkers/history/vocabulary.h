@@ -225,7 +225,7 @@ bool shares_revisions(const HistoryHeader& header);
 inline constexpr std::string_view kThresholds[] = {
     "ok_per_f",      "conflicts_percent", "faults_bitten", "ok_under_fault",
     "ok_after_heal", "final_ok",          "gap_ms_max",    "attempts_max",
-    "lock_ms_max",   "pairs_reached"};
+    "lock_ms_max",   "pairs_reached",     "faults_reached"};
 // One of them: the header's, else the fallback.
 int64_t threshold_of(const HistoryHeader& header, std::string_view name, int64_t fallback);
 

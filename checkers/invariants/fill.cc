@@ -1,20 +1,74 @@
-// fill: the nodes, the views and the restored backups hold the fill. The driver has compared the
-// values (checkers/history/fill_records.h); this decides what each result means for the store.
+// fill: the nodes, the views and the restored backups hold the fill. This compares each recorded
+// answer with those that were expected, and decides what it and the errors mean for the store.
 #include <map>
 
 #include "checkers/cluster/recovery_time.h"
+#include "checkers/cluster/requests.h"
 #include "checkers/cluster/shortfall.h"
 #include "checkers/fact_table.h"
 #include "checkers/facts.h"
 #include "checkers/findings.h"
 #include "checkers/history/fill_records.h"
+#include "checkers/history/formatting.h"
 #include "checkers/history/item_id.h"
 #include "checkers/history/owed.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
+#include "checkers/root_cause.h"
 
 namespace assay {
 namespace {
+
+constexpr const char* kIfFull =
+    "if the store is full, use a smaller `--fill`, or state `claims.data_bytes_max`";
+
+// No store claims to list a block within the timeout.
+bool is_excused(const CopyCheck& check, std::span<const FillError> errors) {
+  bool client_failed = false, list_timed_out = false;
+  for (const FillError& error : errors) {
+    if (error.time < check.time - check.since || error.time > check.time) continue;
+    client_failed |= is_client_failure(error.error_class);
+    list_timed_out = error.f == f::list_view && error.error_class == Symbol("timeout");
+  }
+  return client_failed || list_timed_out;
+}
+
+// A flaw stands only as far as the history shows it.
+void weigh_evidence(CopyCheck& check, std::span<const FillError> errors) {
+  const size_t matches = std::erase_if(check.mismatches, [](const KeyMismatch& one) {
+    return std::ranges::count(one.expected, one.found) > 0;
+  });
+  if (matches > 0 && check.mismatches.empty()) check.flaw = CopyFlaw::kNone;
+  if (check.flaw == CopyFlaw::kNone && !check.mismatches.empty()) check.flaw = CopyFlaw::kLost;
+  if ((check.flaw == CopyFlaw::kUnserved || check.flaw == CopyFlaw::kRefused) &&
+      is_excused(check, errors))
+    check.flaw = CopyFlaw::kUndecided;
+}
+
+Witness witness_of(const CopyCheck& check) {
+  constexpr size_t kKeysShown = 4;
+  Witness witness{.lines = {check.text}};
+  for (size_t i = 1; i < std::min(kKeysShown, check.mismatches.size()); ++i)
+    witness.lines.push_back(check.mismatches[i].text);
+  return witness;
+}
+
+void count_the_rest(std::span<const FillError> errors, int64_t backups, int64_t restored,
+                    Verdict& verdict) {
+  std::map<std::string_view, int> by_operation;
+  for (const FillError& error : errors) ++by_operation[error.f.text()];
+  std::vector<std::string> counts;
+  counts.reserve(by_operation.size());
+  for (const auto& [name, count] : by_operation)
+    counts.push_back(fmt::format("{} {}", name, grouped(count)));
+  if (!counts.empty())
+    verdict.facts.emplace_back(kFillLine, fmt::format("failed requests: {}", listed(counts)));
+  if (backups > restored)
+    verdict.facts.emplace_back(
+        kFillLine, fmt::format("backups that were not restored, and so not checked: {} of {}",
+                               backups - restored, backups));
+}
 
 Verdict verdict_on_copy(const History& history, const CopyCheck& check) {
   const std::string flaw(to_string(check.flaw));
@@ -32,6 +86,7 @@ Verdict verdict_on_copy(const History& history, const CopyCheck& check) {
       break;
     case CopyFlaw::kStuck:
     case CopyFlaw::kUnserved:
+    case CopyFlaw::kRefused:
       verdict.facts.emplace_back(fact::kRemedy,
                                  "see the end of the logs in nodes/; if the store is only slow, "
                                  "raise `--recovery-time` or the view's `within`");
@@ -44,7 +99,7 @@ Verdict verdict_on_copy(const History& history, const CopyCheck& check) {
       break;
     default:
       verdict.safety = Safety::kInvalid;
-      verdict.witness = Witness{.lines = {check.text}};
+      verdict.witness = witness_of(check);
       verdict.anomalies = {{.begin = began, .end = began}};
   }
   for (Anomaly& anomaly : verdict.anomalies)
@@ -68,13 +123,24 @@ class FillChecker final : public Checker {
     ItemSet items;
     if (size.loaded > 0) items.insert({ItemKind::kOperation, std::string(f::load.text())});
     std::map<CopyKind, Verdict> rules;
-    for (const CopyCheck& check : copy_checks(history)) {
+    const std::vector<FillError> errors = fill_errors(history);
+    std::vector<CopyCheck> checks = copy_checks(history);
+    count_the_rest(errors, size.backups,
+                   std::ranges::count(checks, CopyKind::kRestore, &CopyCheck::kind), verdict);
+    if (!size.stalled.empty() && has_segment_rules(history.header())) {
+      verdict.facts.emplace_back(fact::kRootCause, "the store stopped accepting the fill");
+      verdict.facts.emplace_back(fact::kRemedy, kIfFull);
+    }
+    for (CopyCheck& check : checks) {
+      weigh_evidence(check, errors);
       rules
           .try_emplace(check.kind,
                        Verdict{.name = std::string(to_string(check.kind)), .reason = check.text})
           .first->second.add(verdict_on_copy(history, check));
       if (check.flaw == CopyFlaw::kUndeclared)
-        leave_unchecked({FactKind::kCopy, check.text}, verdict);
+        leave_unchecked(
+            {check.kind == CopyKind::kRestore ? FactKind::kCopy : FactKind::kAnswer, check.text},
+            verdict);
       if (check.kind == CopyKind::kView) items.insert(item::view(check.name));
       if (check.kind == CopyKind::kRestore) items.insert(item::restore(check.name));
     }
@@ -85,9 +151,7 @@ class FillChecker final : public Checker {
     if (!size.stalled.empty())
       nothing_judged(
           "the fill stopped after " + std::to_string(size.keys) + " keys: " + size.stalled,
-          "the rest of the fill",
-          "if the store is full, use a smaller `--fill`, or state `claims.data_bytes_max`",
-          verdict);
+          "the rest of the fill", kIfFull, verdict);
     if (!size.load_error.empty())
       nothing_judged("no load succeeded: " + size.load_error, "a successful load",
                      "read `nodes/*/client.log`", verdict);

@@ -37,6 +37,19 @@ TEST(FillLedger, AVersionLastsFromItsInvocationUntilTheNextIsAcknowledged) {
   EXPECT_FALSE(ledger.was_current(0, 2, from_to(5, 9)));
 }
 
+TEST(FillLedger, OfOverlappingChangesEitherMayBeTheLast) {
+  FillLedger ledger;
+  ledger.add_keys(1);
+  ledger.begin_anew(0);
+  ledger.add(0, 1, from_to(1, 2));
+  ledger.add(0, 2, from_to(4, 5));
+  ledger.add(0, 3, from_to(3, 6));
+  EXPECT_EQ(ledger.versions(0), (std::vector{2, 3}));
+  EXPECT_EQ(ledger.versions(0, from_to(0, 1)), (std::vector{kAbsentVersion, 1}));
+  ledger.add(0, kAbsentVersion, from_to(7, 8));
+  EXPECT_EQ(ledger.versions(0), std::vector{kAbsentVersion});
+}
+
 TEST(FillLedger, OnlyACopyOfNoInstantIsTorn) {
   const FillLedger ledger = ledger_of_two_keys();
   for (const std::vector<FillVersion>& copy : {std::vector{1, 1}, {2, 1}, {2, 2}})

@@ -70,6 +70,7 @@ int run_verb(RunArgs args) {
     auto faults = trial ? faults_for_soak(*trial, bare, console) : trial.error();
     if (!faults) return fail(faults.error());
     args.spec.nemesis = std::move(*faults);
+    args.spec.thresholds.emplace("faults_reached", 0);
   }
   auto plan = make_plan(args.spec);
   if (!plan) return fail(plan.error());

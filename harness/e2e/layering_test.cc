@@ -314,7 +314,7 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"results/compared_target.cc", {"rate"}},
       {"results/report/run_facts.cc", {"rate"}},
       {"results/report/text.cc", {"rate"}},
-      {"harness/run/live_run.cc", {"stall"}},
+      {"harness/run/live_cluster.cc", {"stall"}},
       {"checkers/cluster/harness_failure.cc", {"stall"}},
       // What a queue holds.
       {"checkers/messaging/queue.cc", {"messages"}},

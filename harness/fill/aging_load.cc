@@ -27,13 +27,15 @@ AgingLoad::AgingLoad(FillStore& store, std::function<void(CopyCheck)> on_wrong_a
 
 std::vector<FillKey> AgingLoad::hot_keys() const {
   std::vector<FillKey> keys;
-  for (FillKey key = store_.ledger().size() - kFillBlock; key >= 0 && keys.size() < kHotKeys;
-       key -= kFillBlock)
+  for (FillKey key = store_.ledger().size() - kFillBlock;
+       key >= kFirstFillKey && keys.size() < kHotKeys; key -= kFillBlock)
     if (!never_changes(key)) keys.push_back(key);
   return keys;
 }
 
-FillKey AgingLoad::any_key() { return static_cast<FillKey>(rng_.below(store_.ledger().size())); }
+FillKey AgingLoad::any_key() {
+  return kFirstFillKey + static_cast<FillKey>(rng_.below(store_.size()));
+}
 
 FillKey AgingLoad::any_hot_key() {
   const std::vector<FillKey> keys = hot_keys();
@@ -88,25 +90,27 @@ int AgingLoad::step(int node) {
   if (kind == 0) return advance_run(node);
   if (kind == 1) return read_some(node);
   if (const FillKey key = kind == 2 ? any_hot_key() : any_key(); !never_changes(key))
-    change(FillChange::kWrite, {key}, node);
+    change(store_.serves(f::cas) && rng_.chance(1, 2) ? FillChange::kCas : FillChange::kWrite,
+           {key}, node);
   return 1;
 }
 
 // The end of a run stays deleted.
 int AgingLoad::advance_run(int node) {
-  const FillKey size = store_.ledger().size();
   if (never_changes(run_.next)) run_.next += kFillBlock - run_.next % kFillBlock;
   if (run_.next >= run_.end && run_.how == FillChange::kDelete) {
-    run_ = {FillChange::kWrite, run_.first, run_.first,
+    const bool by_transactions = store_.serves(f::txn) && rng_.chance(1, 2);
+    run_ = {by_transactions ? FillChange::kTransaction : FillChange::kWrite, run_.first, run_.first,
             run_.end - (run_.end - run_.first + 15) / 16};
     return 0;
   }
   if (run_.next >= run_.end) {
     const FillKey first = any_key();
-    const FillKey longest =
-        std::min({size / 4, kRunKeysMax, kFillBlock * store_.batch_size(FillChange::kDelete)});
-    run_ = {store_.serves(f::delete_) ? FillChange::kDelete : FillChange::kWrite, first, first,
-            std::min(size, first + static_cast<FillKey>(rng_.between(1, longest)))};
+    const FillKey longest = std::min(
+        {store_.size() / 4, kRunKeysMax, kFillBlock * store_.batch_size(FillChange::kDelete)});
+    run_ = {
+        store_.serves(f::delete_) ? FillChange::kDelete : FillChange::kWrite, first, first,
+        std::min(store_.ledger().size(), first + static_cast<FillKey>(rng_.between(1, longest)))};
     return 0;
   }
   const FillKey batch = std::max(1, store_.batch_size(run_.how) >> rng_.below(4));
@@ -117,7 +121,8 @@ int AgingLoad::advance_run(int node) {
 }
 
 int AgingLoad::read_some(int node) {
-  FillSource source{node, store_.serves(f::list) && rng_.chance(1, 2)};
+  FillSource source{node,
+                    store_.serves(f::list) && rng_.chance(1, 2) && store_.now() >= next_list_};
   if (const auto& views = store_.views(); !views.empty() && rng_.chance(1, 2))
     source = {node, true, &views[rng_.below(views.size())]};
   const FillKey choices[] = {any_key(), any_key(), any_hot_key(), run_.first};
@@ -134,15 +139,22 @@ bool AgingLoad::change(FillChange how, FillRange keys, int node) {
 void AgingLoad::read(const FillSource& source, FillKey key) {
   const FillRange keys = source.range_with(key);
   if (store_.is_busy(keys)) return;
-  store_.read(source, keys, [this, source, keys](const FillAnswer& answer) {
+  // Some stores look at every key for a list, and would then serve little else.
+  const bool is_paced = source.lists && source.view == nullptr;
+  if (is_paced) next_list_ = kNever;
+  store_.read(source, keys, [=, this, begin = store_.now()](const FillAnswer& answer) {
+    if (is_paced) next_list_ = store_.now() + (store_.now() - begin) * (answer.ok() ? 8 : 1);
     for (FillKey at = keys.first; const FillVersion found : answer.versions) {
       if (found == kForeignVersion ||
-          (!store_.may_lag(source) && !store_.ledger().is_current(at, found)))
-        return on_wrong_answer_({source.view == nullptr ? CopyKind::kKeys : CopyKind::kView,
-                                 source.view == nullptr ? "" : source.view->name,
-                                 found == kForeignVersion ? CopyFlaw::kUnwritten : CopyFlaw::kStale,
-                                 fmt::format("{} returned {}", store_.source_name(source),
-                                             store_.mismatch(at, found, answer.text))});
+          (!store_.may_lag(source) && !store_.ledger().is_current(at, found))) {
+        const KeyMismatch wrong = store_.mismatch(at, found, answer.text);
+        return on_wrong_answer_(
+            {.kind = source.view == nullptr ? CopyKind::kKeys : CopyKind::kView,
+             .name = source.view == nullptr ? "" : source.view->name,
+             .flaw = found == kForeignVersion ? CopyFlaw::kUnwritten : CopyFlaw::kStale,
+             .text = store_.source_name(source) + " returned " + wrong.text,
+             .mismatches = {wrong}});
+      }
       ++at;
     }
     pump();

@@ -23,7 +23,7 @@ class AgingLoad {
  private:
   struct Run {
     FillChange how = FillChange::kWrite;
-    FillKey first = 0, next = 0, end = 0;
+    FillKey first = kFirstFillKey, next = kFirstFillKey, end = kFirstFillKey;
   };
 
   void pump();
@@ -40,7 +40,7 @@ class AgingLoad {
   Rng rng_;
   bool running_ = false;
   int credit_ = 0;  // in requests of the workload
-  Nanos burst_until_, next_burst_;
+  Nanos burst_until_, next_burst_, next_list_;
   Run run_;
   std::deque<std::pair<const StoreView*, FillKey>> due_reads_;
 };

@@ -20,7 +20,7 @@ void BackupChoice::see(const Op& line) {
   met_[kind] = in_force_;
   for (const std::string& other : in_force_) met_[other].insert(kind);
   in_force_.insert(kind);
-  for (const PlannedFault& fault : plan_.faults)
+  for (const PlannedFault& fault : plan_.cluster_faults)
     has_rebuilt_ |= fault.nemesis->kind() == kind && fault.nemesis->traits().destroys_a_copy();
 }
 

@@ -8,7 +8,7 @@ namespace assay {
 
 class BackupChoice {
  public:
-  explicit BackupChoice(const Plan& plan) : plan_(plan) {}
+  explicit BackupChoice(const ClusterPlan& plan) : plan_(plan) {}
 
   void see(const Op& line);  // every line of the history
   // Returns the backup that is not needed any more, which may be this one.
@@ -16,7 +16,7 @@ class BackupChoice {
   std::optional<KeptBackup> take();
 
  private:
-  const Plan& plan_;
+  const ClusterPlan& plan_;
   std::set<std::string> in_force_;
   std::map<std::string, std::set<std::string>> met_;  // by each kind, since it last began
   // Since the store last recovered, these have restarted or lost their data.

@@ -5,6 +5,8 @@
 #include "checkers/history/finding_kinds.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/words.h"
+#include "harness/fill/exercise.h"
 #include "harness/fill/fill_writer.h"
 #include "harness/plan/recovery.h"
 #include "harness/run/observer.h"
@@ -19,52 +21,86 @@ Fill::Fill(Site site)
         site_.on_violation();
       }) {}
 
+int64_t Fill::keys() {
+  int64_t keys = store_.ledger().written_keys();
+  for (FillKey place = 0; place < kFirstFillKey; ++place)
+    keys -= store_.ledger()[place].acknowledged != kNever;
+  return keys;
+}
+
 void Fill::record(const CopyCheck& check) {
-  has_failed_ |= check.kind != CopyKind::kRestore && check.flaw != CopyFlaw::kNone;
+  if (check.kind != CopyKind::kRestore && check.flaw != CopyFlaw::kNone &&
+      check.flaw != CopyFlaw::kUndeclared)
+    failed_.insert(check.name);
   site_.recorder.observe(Symbol(kCopyLine), to_value(check));
 }
 
 void Fill::note_size() {
-  site_.recorder.observe(Symbol(kFillLine),
-                         to_value(FillSize{keys(), keys() * plan_.fill.value_bytes, store_.loaded(),
-                                           stalled_, store_.load_error()}));
+  site_.recorder.observe(
+      Symbol(kFillLine),
+      to_value(FillSize{.keys = keys(),
+                        .bytes = keys() * plan_.fill.value_bytes,
+                        .loaded = store_.loaded(),
+                        .stalled = stalled_,
+                        .backups = segment_->kind == SegmentKind::kLast ? backups_taken_ : 0}));
 }
 
-void Fill::grow(int64_t keys, bool is_last, const Done& done) {
-  is_last_ = is_last;
+void Fill::grow(const Done& done) {
+  wrong_under_load_.clear();
+  if (segment_->kind == SegmentKind::kRestored) return prepare(kFirstFillKey, done);
+  failed_.clear();
   // Of a last segment that is repeated.
   while (const auto backup = backups_.take())
     site_.cluster->discard_backup(backup->call, [](const Result<void>&) {});
-  if (keys > 0 || stalled_.empty()) goal_ = keys;
-  has_failed_ = false;
   const TestSpec& spec = plan_.spec;
-  const Nanos began = store_.now();
+  const Nanos began = store_.now(), timeout = recovery_times(plan_).audit.timeout;
   const Nanos end =
       spec.fill_time || spec.soak ? began + spec.fill_time.value_or(spec.time_limit) : kNever;
-  write_fill(store_, {.size = goal_, .end = end, .timeout = recovery_times(plan_).audit.timeout},
-             [=, this](const std::string& error) {
-               stalled_ = error;
-               written_at_ = store_.now();
-               writing_time_ += written_at_ - began;
-               if (is_last_ && !plan_.fill.backups.empty()) store_.ledger().begin_log();
-               note_size();
-               delete_old_keys(store_.now() + plan_.spec.time_limit,
-                               [=, this] { await_replicas(written_at_, done); });
-             });
+  write_fill(
+      store_, {.size = segment_->fill_goal, .end = end, .timeout = timeout},
+      [=, this, first_new = store_.ledger().size()](const std::string& error) {
+        stalled_ = error;
+        writing_time_ += store_.now() - began;
+        if (!error.empty())
+          record({.flaw = CopyFlaw::kRefused,
+                  .text = fmt::format("the store stopped accepting the fill after {} keys ({})",
+                                      grouped(keys()), error),
+                  .since = timeout});
+        prepare(first_new, done);
+      });
 }
 
-// So that the amount of data stays steady. A key that fails is left behind.
-void Fill::delete_old_keys(Nanos end, const Done& done) {
-  if (store_.now() >= end) old_keys_.clear();
-  if (old_keys_.empty() && store_.clients().is_idle()) return done();
-  for (std::optional<int> node; !old_keys_.empty() && (node = store_.ready_node());)
-    store_.send({0, 0}, *node,
-                {.f = f::delete_, .key = Symbol(old_keys_.extract(old_keys_.begin()).value())},
-                [this](const Op& op, const FillAnswer& answer) {
-                  if (answer.outcome == RequestOutcome::kRedirected)
-                    old_keys_.emplace(op.key.text());
+void Fill::prepare(FillKey first_new, const Done& done) {
+  constexpr int kLanes = 8;
+  const FillKey slices = (store_.ledger().size() - first_new) / kExercisedKeys;
+  note_size();
+  exercise(first_new, std::max(1, slices / kLanes) * kExercisedKeys, std::min(slices, kLanes),
+           [=, this] {
+             workload_keys_.begin_segment(*segment_, [=, this] {
+               if (segment_->kind == SegmentKind::kLast && !plan_.fill.backups.empty()) {
+                 written_at_ = store_.now();
+                 store_.ledger().begin_log();
+               }
+               await_replicas(store_.now(), done);
+             });
+           });
+}
+
+// The lanes take the nodes in turn.
+void Fill::exercise(FillKey first, FillKey stride, int count, const Done& done) {
+  const std::vector<int> nodes = running_nodes();
+  std::vector<ExerciseLane> lanes;
+  for (int i = 0; i < count && !nodes.empty() && !is_damaged(); ++i)
+    lanes.push_back({first + i * stride % store_.size(), nodes[i % nodes.size()]});
+  exercise_fill(store_, lanes, recovery_times(plan_).audit.timeout,
+                [=, this](const CopyCheck& check) {
+                  if (check.flaw != CopyFlaw::kNone) record(check);
+                  done();
                 });
-  store_.after(milliseconds(2), [=, this] { delete_old_keys(end, done); });
+}
+
+void Fill::audit(const Done& done) {
+  exercise(kFirstFillKey, kExercisedKeys, plan_.client_node_count(), done);
 }
 
 // No fault should meet a replica that the fill has left behind, and no backup may come from one.
@@ -73,7 +109,7 @@ void Fill::await_replicas(Nanos began, const Done& done) {
   const auto may_lag = [](const auto& backup) { return backup.second.fresh != true; };
   const ClusterView& view = site_.observer.view();
   Nanos least;
-  if (plan_.layout.nodes.size() > 1 && is_last_ &&
+  if (plan_.layout.nodes.size() > 1 && segment_->kind == SegmentKind::kLast &&
       std::ranges::any_of(plan_.fill.backups, may_lag)) {
     const Topology& topology = site_.observer.topology();
     // The view takes a second to see a lag.
@@ -90,19 +126,19 @@ void Fill::await_replicas(Nanos began, const Done& done) {
 
 void Fill::see(const Op& line) {
   if (line.process.is_client()) {
+    workload_keys_.see(line);
     // Probes go on while the load rests.
-    if (line.type != OpType::kInvoke || line.process.id % plan_.clients() >= plan_.concurrency)
-      return;
-    if (!is_last_ && (line.f == f::write || line.f == f::cas) && store_.serves(f::delete_))
-      old_keys_.insert(plan_.key_prefix() + std::string(line.key.text()));
-    return aging_.note_request();
+    if (line.type == OpType::kInvoke &&
+        line.process.id % segment_->clients() < segment_->concurrency)
+      aging_.note_request();
+    return;
   }
   backups_.see(line);
   // A measurement must have no other load.
   if (line.f == f::phase && !plan_.spec.measure)
     aging_.set_running(line.value["phase"] == Value("load"));
   if (line.process != kNemesis || !line.value["installed"].is_null()) return;  // a completion
-  for (const PlannedFault& fault : plan_.faults)
+  for (const PlannedFault& fault : plan_.cluster_faults)
     if (const std::string kind(fault.nemesis->kind());
         fault.nemesis->is_action() && started_fault(line.f) == kind &&
         (plan_.fill.backups.contains(kind) || !store_.views().empty())) {
@@ -113,36 +149,53 @@ void Fill::see(const Op& line) {
 
 std::optional<ActionCall> Fill::note(const ActionCall& call) {
   aging_.action_ends();
-  return is_last_ && plan_.fill.backups.contains(call.kind)
+  if (!plan_.fill.backups.contains(call.kind)) return call;
+  backups_taken_ += call.is_done();
+  return segment_->kind == SegmentKind::kLast
              ? backups_.offer(call, store_.changes() - changes_before_action_)
              : call;
 }
 
-SweepRequest Fill::sweep_request() {
-  constexpr FillKey kKeysPerSegment = 16'384;
-  const FillKey size = store_.ledger().size();
-  SweepRequest request{.read_time = is_last_ ? std::max(seconds(1), writing_time_ / 2) : seconds(1),
-                       .timeout = recovery_times(plan_).audit.timeout};
-  if (plan_.spec.measure) request.read_time = milliseconds(100);  // a comparison has many runs
-  for (FillKey count = 0; count < (is_last_ ? size : std::min(size, kKeysPerSegment));
-       count += kFillBlock)
-    request.blocks.push_back(std::exchange(swept_to_, (swept_to_ + kFillBlock) % size));
-  request.accepts = [this](FillKey key, FillVersion found) {
-    return store_.ledger().is_current(key, found);
-  };
-  request.describe = std::bind_front(&FillStore::mismatch, &store_);
-  // That a node is down is another checker's matter.
+// That a node is down is another checker's matter.
+std::vector<int> Fill::running_nodes() const {
+  std::vector<int> nodes;
   for (int node = 0; node < plan_.client_node_count(); ++node)
     if (site_.cluster == nullptr || site_.cluster->runs(plan_.client_nodes[node]))
-      request.nodes.push_back(node);
+      nodes.push_back(node);
+  return nodes;
+}
+
+// Of these blocks, and of the workloads' keys.
+SweepRequest Fill::sweep_request(std::vector<FillKey> blocks) {
+  for (FillKey block = 0; block < kFirstFillKey; block += kFillBlock) blocks.push_back(block);
+  return {.blocks = std::move(blocks),
+          .nodes = running_nodes(),
+          .read_time =
+              plan_.spec.measure ? milliseconds(100) : seconds(1),  // a comparison has many runs
+          .timeout = recovery_times(plan_).audit.timeout,
+          .accepts = [this](FillKey key,
+                            FillVersion found) { return store_.ledger().is_current(key, found); },
+          .describe =
+              [this](FillKey key, FillVersion found, const std::string& foreign) {
+                return store_.mismatch(key, found, foreign);
+              }};
+}
+
+// Where time decides the size, it also limits the single reads.
+SweepRequest Fill::whole_sweep() {
+  std::vector<FillKey> blocks;
+  for (FillKey block = kFirstFillKey; block < store_.ledger().size(); block += kFillBlock)
+    blocks.push_back(block);
+  SweepRequest request = sweep_request(std::move(blocks));
+  if (const TestSpec& spec = plan_.spec; !spec.measure)
+    request.read_time =
+        spec.fill_time || spec.soak ? std::max(request.read_time, writing_time_ / 2) : kNever;
   return request;
 }
 
 void Fill::await_hot_keys(const Done& done) {
   if (!store_.may_lag({})) return done();
-  const FillKey swept = swept_to_;
-  SweepRequest request = sweep_request();
-  swept_to_ = swept;
+  SweepRequest request = sweep_request({});
   request.blocks = aging_.hot_keys();
   request.may_list = false;
   sweep_fill(store_, request,
@@ -150,52 +203,84 @@ void Fill::await_hot_keys(const Done& done) {
 }
 
 void Fill::sweep(const Done& done) {
+  constexpr FillKey kKeysPerSegment = 16'384;
   if (!store_.clients().is_idle()) return store_.after(kFillRetryPause, [=, this] { sweep(done); });
   note_size();
-  const SweepRequest request = sweep_request();
-  sweep_fill(store_, request, [=, this](const CopyCheck& check) {
-    record(check);
-    check.flaw == CopyFlaw::kNone ? sweep_views(request, 0, done) : done();
+  if (segment_->kind == SegmentKind::kRestored) return done();  // it has just been read
+  if (segment_->kind == SegmentKind::kLast) return sweep_sources(whole_sweep(), 0, false, done);
+  std::vector<FillKey> blocks;
+  for (FillKey count = 0; count < std::min(store_.size(), kKeysPerSegment); count += kFillBlock)
+    blocks.push_back(kFirstFillKey +
+                     std::exchange(swept_to_, (swept_to_ + kFillBlock) % store_.size()));
+  sweep_sources(sweep_request(std::move(blocks)), 0, false, done);
+}
+
+// The blocks that the audit has changed, and a few from all over the fill.
+void Fill::read_sample(const Done& done) {
+  constexpr FillKey kBlocks = 6;
+  note_size();
+  if (is_damaged()) return done();
+  const FillKey stride = std::max(1, store_.size() / kFillBlock / kBlocks) * kFillBlock;
+  std::vector<FillKey> blocks;
+  for (FillKey block = 0; block < store_.size(); block += kFillBlock)
+    if (block % stride == 0 || block < plan_.client_node_count() * kExercisedKeys)
+      blocks.push_back(kFirstFillKey + block);
+  sweep_sources(sweep_request(std::move(blocks)), 0, segment_->kind != SegmentKind::kRestored,
+                done);
+}
+
+void Fill::sweep_sources(SweepRequest request, size_t views_read, bool is_sample,
+                         const Done& done) {
+  sweep_fill(store_, request, [=, this](CopyCheck check) mutable {
+    if (request.view != nullptr) {
+      check.kind = CopyKind::kView;
+      check.name = request.view->name;
+    }
+    if (!is_sample || check.flaw != CopyFlaw::kNone) record(check);
+    const std::vector<StoreView>& views = store_.views();
+    while (views_read < views.size() && failed_.contains(views[views_read].name)) ++views_read;
+    if (views_read == views.size() || is_damaged()) return done();
+    request.view = &views[views_read];
+    request.timeout =
+        std::max(recovery_times(plan_).audit.timeout, request.view->within + seconds(1));
+    sweep_sources(request, views_read + 1, is_sample, done);
   });
 }
 
-void Fill::sweep_views(SweepRequest request, size_t next, const Done& done) {
-  if (next == store_.views().size()) return done();
-  request.view = &store_.views()[next];
-  request.timeout =
-      std::max(recovery_times(plan_).audit.timeout, request.view->within + seconds(1));
-  sweep_fill(store_, request, [=, this](CopyCheck check) {
-    check.kind = CopyKind::kView;
-    check.name = request.view->name;
-    record(check);
-    sweep_views(request, next + 1, done);
-  });
-}
-
-void Fill::restore(const Done& done) {
-  const std::optional<KeptBackup> backup = has_failed_ ? std::nullopt : backups_.take();
-  if (!backup) return done();
+void Fill::restore(const Restorer& restorer, const Callback<void>& done) {
+  const std::optional<KeptBackup> backup = failed_.empty() ? backups_.take() : std::nullopt;
+  if (!backup) return done({});
   site_.recorder.hold();
-  const RestoreSite site{store_,          *site_.cluster, site_.start_cluster,
-                         sweep_request(), written_at_,    site_.recorder.origin()};
+  const RestoreSite site{store_,
+                         *site_.cluster,
+                         restorer.start_cluster,
+                         restorer.run_segment,
+                         [this](const std::string& view) { failed_.insert(view); },
+                         whole_sweep(),
+                         written_at_,
+                         site_.recorder.origin()};
   check_restore(site, *backup, [=, this](Result<CopyCheck> check) {
+    failed_.clear();
     // The new cluster's terms and indexes would contradict those of the old one.
     site_.observer.stop();
     for (const Op& line : site_.recorder.release()) {
-      if (line.f == f::host) site_.recorder.observe(line.f, line.value, line.time);
+      // The first requests after a restore may meet the connections of the old cluster.
+      if (line.f == f::host ||
+          (line.f.text() == kFillErrorLine && check && check->flaw == CopyFlaw::kUnserved))
+        site_.recorder.observe(line.f, line.value, line.time);
       if (line.f != f::log || line.value["finding"] == Value(kNoteFinding) || !check ||
-          check->flaw != CopyFlaw::kNone)
+          (check->flaw != CopyFlaw::kNone && check->flaw != CopyFlaw::kUndeclared))
         continue;
       check->flaw = CopyFlaw::kFailed;
       check->text += fmt::format(", but {} logged {}", line.value["node"].as_text(),
                                  line.value["line"].to_json());
     }
-    if (!check) return site_.on_failure(check.error());
+    if (!check) return done(check.error());
     record(*check);
     // A backup that failed stays, with the cluster that was made of it.
-    if (check->flaw != CopyFlaw::kNone && check->flaw != CopyFlaw::kUndeclared) return done();
+    if (check->flaw != CopyFlaw::kNone && check->flaw != CopyFlaw::kUndeclared) return done({});
     site_.cluster->discard_backup(backup->call, [=, this](const Result<void>&) {
-      store_.after({}, [=, this] { restore(done); });
+      store_.after({}, [=, this] { restore(restorer, done); });
     });
   });
 }

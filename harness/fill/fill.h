@@ -1,9 +1,11 @@
-// The fill's part in a run: it is written before the load, ages beside it, and is then read from
-// the nodes, the views and restored backups. See docs/aging.md. On the Loop's thread.
+// The fill: the keys that outlive a segment. They are written before the load, age beside it, and
+// are then read from the nodes, the views and restored backups. See docs/aging.md. On the Loop's
+// thread.
 #pragma once
 
 #include "harness/fill/aging_load.h"
 #include "harness/fill/backup_choice.h"
+#include "harness/fill/workload_keys.h"
 
 namespace assay {
 
@@ -13,52 +15,67 @@ class Fill {
  public:
   struct Site {
     Loop& loop;
-    const Plan& plan;
+    const ClusterPlan& plan;
     Recorder& recorder;
     Observer& observer;
     NodeCluster* cluster;  // null if the run starts no nodes
-    std::function<void(Callback<void>)> start_cluster;
+    ValueSizes* sizes;     // of the workload's values; may be null
     std::function<void()> on_violation;
-    std::function<void(Error)> on_failure;  // of the harness
+  };
+  // What a restore needs of the run.
+  struct Restorer {
+    std::function<void(Callback<void>)> start_cluster;
+    std::function<void(Callback<Verdict>)> run_segment;
   };
   using Done = std::function<void()>;
 
   explicit Fill(Site site);
 
-  // Up to so many keys. Only the last segment of a soak reads all of them, and restores backups.
-  void grow(int64_t keys, bool is_last, const Done& done);
-  void see(const Op& line);  // every line of the history
-  // As BackupChoice::offer.
-  std::optional<ActionCall> note(const ActionCall& call);
+  void begin_segment(const Plan& plan) { segment_ = &plan; }  // which must outlive its stages
+  // Those stages, in this order.
+  void grow(const Done& done);
   // To the final reads, a replica that is busy with the fill would seem stuck.
   void await_hot_keys(const Done& done);
   void sweep(const Done& done);
-  void restore(const Done& done);
-  void stop() { store_.stop(); }  // no `done` runs after it
+  void audit(const Done& done);
+  void read_sample(const Done& done);
 
-  int64_t keys() { return store_.ledger().written_keys(); }
+  void see(const Op& line);  // every line of the history
+  // As BackupChoice::offer.
+  std::optional<ActionCall> note(const ActionCall& call);
+  // After the last segment. An error is a failure of the harness.
+  void restore(const Restorer& restorer, const Callback<void>& done);
+  void hurry() { store_.hurry(); }
+  void stop() { store_.stop(); }  // records what is proven; no `done` runs after it has returned
+
+  int64_t keys();
+  bool is_damaged() const { return failed_.contains(""); }  // or the nodes do not serve it
 
  private:
-  void delete_old_keys(Nanos end, const Done& done);
+  void prepare(FillKey first_new, const Done& done);
+  void exercise(FillKey first, FillKey stride, int count, const Done& done);
   void await_replicas(Nanos began, const Done& done);
   void note_size();
   void record(const CopyCheck& check);
-  SweepRequest sweep_request();
-  void sweep_views(SweepRequest request, size_t next, const Done& done);
+  std::vector<int> running_nodes() const;
+  SweepRequest sweep_request(std::vector<FillKey> blocks);
+  SweepRequest whole_sweep();
+  // The nodes, and then each view. A sample is recorded only if it fails.
+  void sweep_sources(SweepRequest request, size_t views_read, bool is_sample, const Done& done);
 
   const Site site_;
-  const Plan& plan_ = site_.plan;
-  FillStore store_{site_.loop, plan_};
+  const ClusterPlan& plan_ = site_.plan;
+  const Plan* segment_ = nullptr;
+  FillStore store_{site_.loop, plan_, site_.recorder};
   AgingLoad aging_;
+  WorkloadKeys workload_keys_{store_, site_.sizes};
   BackupChoice backups_{plan_};
-  bool is_last_ = true;
-  bool has_failed_ = false;
-  std::set<std::string> wrong_under_load_;  // the views, and "" for the nodes
-  int64_t goal_ = 0, changes_before_action_ = 0;
+  // In this segment: the views, and "" for the nodes.
+  std::set<std::string> failed_, wrong_under_load_;
+  int64_t changes_before_action_ = 0, backups_taken_ = 0;
   std::string stalled_;
   Nanos writing_time_, written_at_;
   FillKey swept_to_ = 0;
-  std::set<std::string> old_keys_;  // of a soak's workload, which a later segment deletes
 };
 
 }  // namespace assay

@@ -5,7 +5,7 @@
 namespace assay {
 namespace {
 
-Runner::Ports fill_ports(Loop& loop, const Plan& plan) {
+Runner::Ports fill_ports(Loop& loop, const ClusterPlan& plan) {
   const auto node_of = [&plan](Worker worker) -> const NodeInfo& {
     return plan.layout.nodes[plan.client_nodes[worker / plan.fill_clients_per_node()]];
   };
@@ -51,7 +51,7 @@ class FillClients::Dispatcher final : public Generator {
   std::map<Worker, Done> waiting_;
 };
 
-FillClients::FillClients(Loop& loop, const Plan& plan)
+FillClients::FillClients(Loop& loop, const ClusterPlan& plan)
     : per_node_(plan.fill_clients_per_node()),
       queues_(plan.client_nodes.size()),
       open_(queues_.size()),

@@ -13,7 +13,7 @@ class FillClients {
  public:
   using Done = std::function<void(const Op& completion)>;
 
-  FillClients(Loop& loop, const Plan& plan);
+  FillClients(Loop& loop, const ClusterPlan& plan);
 
   // `node` indexes Plan::client_nodes. The request waits for a free client, and `done` never runs
   // inside the call.

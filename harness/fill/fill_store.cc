@@ -16,20 +16,24 @@ constexpr int64_t kBatchBytesMax = 64 << 10;
 
 // Neighbouring blocks lie far apart, and so in different shards or files.
 std::string block_prefix(FillKey key) {
-  const FillKey block = key / kFillBlock;
+  const FillKey block = (key - kFirstFillKey) / kFillBlock;
   return fmt::format("{}-{}/", static_cast<char>('a' + block * 7 % 26), block);
 }
 
 }  // namespace
 
-FillStore::FillStore(Loop& loop, const Plan& plan)
+FillStore::FillStore(Loop& loop, const ClusterPlan& plan, Recorder& recorder)
     : loop_(loop),
       plan_(plan),
+      recorder_(recorder),
       reads_are_fresh_(sees_acknowledged_writes(plan.target->claims().read)),
       // The padding leaves room for a longer number than these.
       padding_(plan.fill.value_bytes + 12, Rng(plan.seed).stream("fill")),
       clients_(std::make_unique<FillClients>(loop, plan)),
-      rests_until_(plan.client_nodes.size()) {}
+      adopted_(kFirstFillKey),
+      rests_until_(plan.client_nodes.size()) {
+  ledger_.add_keys(kFirstFillKey);
+}
 
 bool FillStore::serves(Symbol op) const { return std::ranges::count(ops_, op) > 0; }
 
@@ -42,6 +46,7 @@ void FillStore::after(Nanos delay, std::function<void()> step) {
 void FillStore::stop() {
   stopped_ = true;
   clients_->stop();
+  if (last_words_) std::exchange(last_words_, nullptr)();
 }
 
 void FillStore::reconnect() {
@@ -49,7 +54,20 @@ void FillStore::reconnect() {
   if (stopped_) clients_->stop();
 }
 
-std::string FillStore::key_name(FillKey key) {
+void FillStore::adopt(FillKey place, Symbol key) {
+  adopted_[place] = {key};
+  ledger_.begin_anew(place);
+}
+
+FillVersion FillStore::version_of(FillKey place, const Value& stored) {
+  if (stored.is_null()) return kAbsentVersion;
+  const auto [known, is_new] = adopted_[place].versions.try_emplace(stored.normalized());
+  if (is_new) known->second = ledger_.issue(place);
+  return known->second;
+}
+
+std::string FillStore::key_name(FillKey key) const {
+  if (key < kFirstFillKey) return std::string(adopted_[key].name.text());
   return fmt::format("{}{:02}", block_prefix(key), key % kFillBlock);
 }
 
@@ -61,9 +79,12 @@ Value FillStore::value_of(FillKey key, FillVersion version) const {
 
 FillVersion FillStore::version_in(FillKey key, const Value& stored, FillAnswer& answer) const {
   if (stored.is_null()) return kAbsentVersion;
-  const Value value = (plan_.fill.is_padded ? padding_.decode({}, stored) : stored).normalized();
-  if (value.is_int() && value.as_int() % kVersionFactor == key &&
-      stored.is_array() == plan_.fill.is_padded)
+  const bool is_padded = plan_.fill.is_padded && key >= kFirstFillKey;
+  const Value value = (is_padded ? padding_.decode({}, stored) : stored).normalized();
+  if (key < kFirstFillKey && adopted_[key].versions.contains(value))
+    return adopted_[key].versions.at(value);
+  if (key >= kFirstFillKey && value.is_int() && value.as_int() % kVersionFactor == key &&
+      stored.is_array() == is_padded)
     if (const int64_t version = value.as_int() / kVersionFactor;
         version > 0 && version <= ledger_[key].issued)
       return static_cast<FillVersion>(version);
@@ -72,7 +93,7 @@ FillVersion FillStore::version_in(FillKey key, const Value& stored, FillAnswer& 
 }
 
 FillKey FillStore::batch_size(FillChange how) const {
-  if (!serves(f::txn) && (how == FillChange::kDelete || !serves(f::load))) return 1;
+  if (!serves(f::txn) && (how != FillChange::kWrite || !serves(f::load))) return 1;
   return static_cast<FillKey>(
       std::min<int64_t>(kFillBlock, kBatchBytesMax / plan_.fill.value_bytes));
 }
@@ -98,18 +119,28 @@ void FillStore::send(FillRange keys, int node, Op op,
       node, std::move(op), [this, keys, node, done = std::move(done)](const Op& completion) {
         busy_.erase(std::ranges::find(busy_, keys));
         if (completion.type == OpType::kOk) return done(completion, {RequestOutcome::kServed});
-        const bool redirected = demand::was_redirected(completion);
-        rests_until_[node] = now() + kFillRetryPause * (redirected ? 10 : 1);
         const OpError error = completion.error.value_or(OpError{});
-        done(completion, {redirected ? RequestOutcome::kRedirected : RequestOutcome::kFailed,
-                          error.cls, fmt::format("{}: {:.200}", error.cls.text(), error.text)});
+        FillAnswer answer{RequestOutcome::kFailed, error.cls,
+                          fmt::format("{}: {:.200}", error.cls.text(), error.text)};
+        answer.mismatched = completion.f == f::cas && client_request(completion, {}, {}).declined;
+        if (demand::was_redirected(completion)) {
+          answer.outcome = RequestOutcome::kRedirected;
+          rests_until_[node] = now() + kFillRetryPause * 10;
+        } else if (!answer.mismatched) {
+          rests_until_[node] = now() + kFillRetryPause;
+          const Symbol key = completion.key.empty() ? Symbol(key_name(keys.first)) : completion.key;
+          recorder_.observe(Symbol(kFillErrorLine),
+                            to_value(FillError{completion.f, completion.node, key, error.cls,
+                                               fmt::format("{:.200}", error.text)}));
+        }
+        done(completion, answer);
       });
 }
 
 void FillStore::change(FillChange how, FillRange keys, int node, Done done) {
   const bool deletes = how == FillChange::kDelete;
   Op op{.f = deletes ? f::delete_ : f::write};
-  if (keys.count > 1) op.f = !deletes && serves(f::load) ? f::load : f::txn;
+  if (keys.count > 1) op.f = how == FillChange::kWrite && serves(f::load) ? f::load : f::txn;
   std::vector<FillVersion> versions;
   Value::Array rows;
   for (FillKey key = keys.first; key < keys.end(); ++key) {
@@ -119,6 +150,10 @@ void FillStore::change(FillChange how, FillRange keys, int node, Done done) {
                                   : Value::pair(op.key, op.value));
   }
   if (keys.count > 1) op = {.f = op.f, .value = Value::array(std::move(rows))};
+  if (how == FillChange::kCas && ledger_[keys.first].version != kAbsentVersion)
+    op = {.f = f::cas,
+          .key = op.key,
+          .value = Value::pair(value_of(keys.first, ledger_[keys.first].version), op.value)};
   if (op.f == f::txn) op.extra = Value::object({{Symbol("guards"), Value::array({})}});
   send(keys, node, op,
        [this, keys, versions, begin = now(), done = std::move(done)](const Op& completion,
@@ -127,8 +162,6 @@ void FillStore::change(FillChange how, FillRange keys, int node, Done done) {
          const bool imported = completion.f == f::load &&
                                (!completion.error || completion.error->cls != Symbol("refused"));
          changes_ += answer.ok();
-         if (imported && answer.outcome == RequestOutcome::kFailed && failed_loads_++ == 0)
-           load_error_ = answer.text;
          if (imported && answer.ok()) loaded_ += keys.count;
          if (completion.type != OpType::kFail || imported)
            for (FillKey i = 0; i < keys.count; ++i)
@@ -137,29 +170,31 @@ void FillStore::change(FillChange how, FillRange keys, int node, Done done) {
        });
 }
 
-// A row that repeats a key, or has none of this block, spoils the place of one.
+// A row that has no key of this block spoils the place of one. A workload's key is listed alone,
+// and may be the prefix of others.
 void FillStore::read_rows(FillRange keys, const Value& rows, FillAnswer& answer) const {
-  const std::string prefix = block_prefix(keys.first);
+  const bool is_block = keys.first >= kFirstFillKey;
   answer.versions.assign(keys.count, kAbsentVersion);
   for (const Value& row : rows.as_array()) {
     const std::string_view name = row.as_array()[0].as_text();
-    const FillKey slot = name.size() == prefix.size() + 2
-                             ? (name[prefix.size()] - '0') * 10 + name.back() - '0'
-                             : -1;
-    const bool is_ours = slot >= 0 && slot < keys.count && name == key_name(keys.first + slot);
-    if (is_ours && answer.versions[slot] == kAbsentVersion) {
-      answer.versions[slot] = version_in(keys.first + slot, row.as_array()[1], answer);
-      continue;
+    const FillKey slot =
+        is_block && name.size() > 2 ? (name[name.size() - 2] - '0') * 10 + name.back() - '0' : 0;
+    if (slot >= 0 && slot < keys.count && name == key_name(keys.first + slot)) {
+      const FillVersion version = version_in(keys.first + slot, row.as_array()[1], answer);
+      FillVersion& found = answer.versions[slot];
+      if (found != kForeignVersion)
+        found = found == kAbsentVersion || version == kForeignVersion ? version : kRepeatedVersion;
+    } else if (is_block) {
+      answer.versions[0] = kForeignVersion;
+      if (answer.text.empty())
+        answer.text = fmt::format("an extra row {:.60}", row.as_array()[0].to_json());
     }
-    answer.versions[is_ours ? slot : 0] = kForeignVersion;
-    if (answer.text.empty())
-      answer.text = fmt::format("an extra row {:.60}", row.as_array()[0].to_json());
   }
 }
 
 void FillStore::read(const FillSource& source, FillRange keys, Done done) {
   Op op{.f = source.lists ? f::list : f::read,
-        .key = Symbol(source.lists ? block_prefix(keys.first) : key_name(keys.first))};
+        .key = Symbol(keys.count > 1 ? block_prefix(keys.first) : key_name(keys.first))};
   if (source.view != nullptr) op = {.f = f::list_view, .key = op.key, .value = source.view->name};
   send(keys, source.node, op,
        [this, keys, done = std::move(done)](const Op& completion, FillAnswer answer) {
@@ -174,27 +209,57 @@ bool FillStore::may_lag(const FillSource& source) const {
   return !reads_are_fresh_ || (source.view != nullptr && !source.view->synchronous);
 }
 
+const std::string& FillStore::node_name(int node) const {
+  return plan_.layout.nodes[plan_.client_nodes[node]].name;
+}
+
 std::string FillStore::source_name(const FillSource& source) const {
-  const std::string& node = plan_.layout.nodes[plan_.client_nodes[source.node]].name;
+  const std::string& node = node_name(source.node);
   if (source.view != nullptr) return fmt::format("the view {} on {}", source.view->name, node);
   return fmt::format("the {} on {}", source.lists ? "list" : "read", node);
 }
 
-std::string FillStore::finding(FillKey key, FillVersion found, const std::string& foreign) {
-  if (found == kForeignVersion) return fmt::format("{} for the key {}", foreign, key_name(key));
-  return found == kAbsentVersion ? "no key " + key_name(key)
-                                 : fmt::format("version {} of the key {}", found, key_name(key));
+std::string FillStore::version_name(FillKey key, FillVersion version) const {
+  if (version == kAbsentVersion) return "nothing";
+  if (version == kRepeatedVersion) return "two rows";
+  if (key < kFirstFillKey)
+    for (const auto& [value, number] : adopted_[key].versions)
+      if (number == version) return fmt::format("the value {:.60}", value.to_json());
+  return fmt::format("version {}", version);
 }
 
-std::string FillStore::mismatch(FillKey key, FillVersion found, const std::string& foreign) const {
+std::string FillStore::finding(FillKey key, FillVersion found, const std::string& foreign) const {
+  if (found == kAbsentVersion) return "no key " + key_name(key);
+  return fmt::format("{} {} the key {}",
+                     found == kForeignVersion ? foreign : version_name(key, found),
+                     found < 0 ? "for" : "of", key_name(key));
+}
+
+KeyMismatch FillStore::mismatch(FillKey key, FillVersion found, const std::string& foreign) const {
   const FillLedger::Entry& entry = ledger_[key];
-  if (found == kForeignVersion || entry.acknowledged == kNever)
-    return finding(key, found, foreign) + ", which no successful or indeterminate write produced";
-  return fmt::format(
-      "{}, although its last change {} and was acknowledged {} earlier", finding(key, found),
-      entry.version == kAbsentVersion ? "deleted it"
-                                      : fmt::format("wrote version {}", entry.version),
-      format_duration(now() - entry.acknowledged));
+  std::string why = "which no successful or indeterminate write produced";
+  if (found != kForeignVersion && entry.acknowledged != kNever)
+    why = fmt::format("although its last change {} and was acknowledged {} earlier",
+                      entry.version == kAbsentVersion ? "deleted it"
+                                                      : "wrote " + version_name(key, entry.version),
+                      format_duration(now() - entry.acknowledged));
+  return mismatch(key, found, foreign, ledger_.versions(key), why);
+}
+
+KeyMismatch FillStore::mismatch(FillKey key, FillVersion found, const std::string& foreign,
+                                std::span<const FillVersion> expected,
+                                const std::string& why) const {
+  // A workload's values may be cut off in a sentence, so their numbers tell them apart.
+  const auto name = [&](FillVersion version) {
+    return version > 0 && key < kFirstFillKey
+               ? fmt::format("{} (version {})", version_name(key, version), version)
+               : version_name(key, version);
+  };
+  KeyMismatch wrong{.key = key_name(key),
+                    .found = found == kForeignVersion ? foreign : name(found),
+                    .text = finding(key, found, foreign) + ", " + why};
+  std::ranges::transform(expected, std::back_inserter(wrong.expected), name);
+  return wrong;
 }
 
 }  // namespace assay

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "checkers/cluster/requests.h"
+#include "checkers/findings.h"
 #include "checkers/history/fill_records.h"
 #include "checkers/invariants/fill_ledger.h"
 #include "harness/fill/fill_clients.h"
@@ -11,6 +12,8 @@
 namespace assay {
 
 inline constexpr FillKey kFillBlock = 64;  // keys under one prefix
+// The places before it are for keys that a workload has written (workload_keys.h).
+inline constexpr FillKey kFirstFillKey = 8 * kFillBlock;
 inline constexpr Nanos kFillRetryPause = milliseconds(100);
 
 struct FillRange {
@@ -27,7 +30,8 @@ struct FillSource {
   const StoreView* view = nullptr;
 
   FillRange range_with(FillKey key) const {
-    return lists ? FillRange{key - key % kFillBlock, kFillBlock} : FillRange{key};
+    return lists && key >= kFirstFillKey ? FillRange{key - key % kFillBlock, kFillBlock}
+                                         : FillRange{key};
   }
 };
 
@@ -37,31 +41,39 @@ struct FillAnswer {
   std::string text;                   // the error, or what stood in the place of a kForeignVersion
   std::vector<FillVersion> versions;  // that a read found
 
+  bool mismatched = false;  // a compare-and-set found another value
   bool ok() const { return outcome == RequestOutcome::kServed; }
 };
 
-enum class FillChange : uint8_t { kWrite, kDelete };
+enum class FillChange : uint8_t { kWrite, kDelete, kCas, kTransaction };
 
 class FillStore {
  public:
   using Done = std::function<void(const FillAnswer&)>;
 
-  FillStore(Loop& loop, const Plan& plan);
+  FillStore(Loop& loop, const ClusterPlan& plan, Recorder& recorder);
 
-  const Plan& plan() const { return plan_; }
+  const ClusterPlan& plan() const { return plan_; }
   FillLedger& ledger() { return ledger_; }
   FillClients& clients() { return *clients_; }
   const std::vector<StoreView>& views() const { return views_; }
   bool serves(Symbol op) const;
   int64_t loaded() const { return loaded_; }
-  // The first error, if `load` has failed often and never worked.
-  std::string load_error() const { return loaded_ == 0 && failed_loads_ >= 10 ? load_error_ : ""; }
+  FillKey size() const { return ledger_.size() - kFirstFillKey; }
   int64_t changes() const { return changes_; }  // acknowledged requests
 
   Nanos now() const { return loop_.now(); }
   void after(Nanos delay, std::function<void()> step);
-  void stop();       // nothing is called back after it
+  void stop();  // calls the last function of on_stop(); nothing is called back after it
+  void on_stop(std::function<void()> last_words) { last_words_ = std::move(last_words); }
+  bool is_stopped() const { return stopped_; }
+  // Once the run has failed, no wait for the store needs to be long enough to prove anything.
+  void hurry() { patience_ = seconds(2); }
+  Nanos patience(Nanos timeout) const { return std::min(timeout, patience_); }
   void reconnect();  // while no request is open
+
+  void adopt(FillKey place, Symbol key);
+  FillVersion version_of(FillKey place, const Value& stored);  // of such a key; new if the value is
 
   // Each is one request. A change must not overlap another request for its keys.
   void change(FillChange how, FillRange keys, int node, Done done);
@@ -73,31 +85,43 @@ class FillStore {
   std::optional<int> ready_node();
 
   bool may_lag(const FillSource& source) const;
-  static std::string key_name(FillKey key);
+  std::string key_name(FillKey key) const;
+  const std::string& node_name(int node) const;
   std::string source_name(const FillSource& source) const;
-  // "version 2 of a-7/13", "no a-7/13"
-  static std::string finding(FillKey key, FillVersion found, const std::string& foreign = "");
+  // "version 2 of the key a-7/13", "no key a-7/13"
+  std::string finding(FillKey key, FillVersion found, const std::string& foreign = "") const;
   // The same, with what the ledger has instead.
-  std::string mismatch(FillKey key, FillVersion found, const std::string& foreign) const;
+  KeyMismatch mismatch(FillKey key, FillVersion found, const std::string& foreign) const;
+  KeyMismatch mismatch(FillKey key, FillVersion found, const std::string& foreign,
+                       std::span<const FillVersion> expected, const std::string& why) const;
 
  private:
+  struct AdoptedKey {
+    Symbol name;
+    std::unordered_map<Value, FillVersion, ValueHasher> versions;
+  };
+
+  std::string version_name(FillKey key, FillVersion version) const;
   Value value_of(FillKey key, FillVersion version) const;
   FillVersion version_in(FillKey key, const Value& stored, FillAnswer& answer) const;
   void read_rows(FillRange keys, const Value& rows, FillAnswer& answer) const;
 
   Loop& loop_;
-  const Plan& plan_;
+  const ClusterPlan& plan_;
+  Recorder& recorder_;
   const std::vector<Symbol> ops_ = plan_.target->ops();
   const std::vector<StoreView> views_ = plan_.target->views();
   const bool reads_are_fresh_;
   const ValuePadding padding_;
   std::unique_ptr<FillClients> clients_;
   FillLedger ledger_;
+  std::vector<AdoptedKey> adopted_;
   std::vector<FillRange> busy_;
   std::vector<Nanos> rests_until_;  // by node
   int turn_ = 0;
-  int64_t loaded_ = 0, changes_ = 0, failed_loads_ = 0;
-  std::string load_error_;
+  int64_t loaded_ = 0, changes_ = 0;
+  Nanos patience_ = kNever;
+  std::function<void()> last_words_;
   bool stopped_ = false;
 };
 

@@ -21,8 +21,8 @@ class FillWriter : public std::enable_shared_from_this<FillWriter> {
  private:
   bool has_work() const {
     return store_.now() < progress_ + request_.timeout &&
-           (!left_.empty() || (store_.ledger().size() < request_.size &&
-                               (store_.now() < request_.end || store_.ledger().size() == 0)));
+           (!left_.empty() ||
+            (store_.size() < request_.size && (store_.now() < request_.end || store_.size() == 0)));
   }
 
   // Where time decides the size, keys must not be written faster than they can be read back.
@@ -69,7 +69,7 @@ class FillWriter : public std::enable_shared_from_this<FillWriter> {
   FillStore& store_;
   const WriteRequest request_;
   const std::function<void(std::string)> done_;
-  std::deque<FillRange> left_ = request_.overwrites;
+  std::deque<FillRange> left_;
   FillKey batch_ = 1;
   Nanos progress_ = store_.now();
   std::string error_ = kNoAnswer;

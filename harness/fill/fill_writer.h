@@ -1,4 +1,4 @@
-// Writes ranges of the fill as fast as the store takes them. On the Loop's thread.
+// Writes new keys of the fill as fast as the store takes them. On the Loop's thread.
 #pragma once
 
 #include "harness/fill/fill_store.h"
@@ -9,7 +9,6 @@ struct WriteRequest {
   // Adds keys to the fill until it has so many, or until `end`.
   int64_t size = 0;
   Nanos end = kNever;
-  std::deque<FillRange> overwrites;
   Nanos timeout = {};  // without an acknowledgement
 };
 

@@ -1,7 +1,6 @@
 #include "harness/fill/restore.h"
 
 #include "checkers/history/formatting.h"
-#include "harness/fill/fill_writer.h"
 #include "harness/plan/recovery.h"
 #include "targets/backends/cluster/node_cluster.h"
 
@@ -19,29 +18,32 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
   Callback<Effect> after_command(void (RestoreCheck::*next)()) {
     return [self = shared_from_this(), next](const Result<Effect>& ran) {
       const std::string& kind = self->call_.kind;
+      if (self->store_.is_stopped()) return;  // which has killed the command
       if (!ran)
         return self->done_(
             environment_error(fmt::format("actions.{}.restore: {}", kind, ran.error().message)));
       if (ran->outcome == ActionOutcome::kDone)
         return self->store_.after({}, [self, next] { ((*self).*next)(); });
       if (ran->outcome == ActionOutcome::kTimedOut)
-        return self->conclude(CopyFlaw::kUndecided,
-                              fmt::format("took too long to restore; raise actions.{}.within ({})",
-                                          kind, ran->evidence));
-      self->conclude(CopyFlaw::kFailed, "cannot be restored: " + ran->evidence);
+        return self->conclude(
+            {.flaw = CopyFlaw::kUndecided,
+             .text = fmt::format("took too long to restore; raise actions.{}.within ({})", kind,
+                                 ran->evidence)});
+      self->conclude({.flaw = CopyFlaw::kFailed, .text = "cannot be restored: " + ran->evidence});
     };
   }
 
   void start() {
     site_.start_cluster([self = shared_from_this()](const Result<void>& ready) {
+      if (self->store_.is_stopped()) return;
       if (ready)
         return self->site_.cluster.restore_after_start(self->call_,
                                                        self->after_command(&RestoreCheck::connect));
-      if (!self->has_exited())
-        return self->conclude(CopyFlaw::kUndecided, "gave a cluster that was not ready in time: " +
-                                                        ready.error().message);
-      self->conclude(CopyFlaw::kFailed,
-                     "gave a cluster that does not start: " + ready.error().message);
+      const bool has_exited = self->has_exited();
+      self->conclude({.flaw = has_exited ? CopyFlaw::kFailed : CopyFlaw::kUndecided,
+                      .text = fmt::format("gave a cluster that {}: {}",
+                                          has_exited ? "does not start" : "was not ready in time",
+                                          ready.error().message)});
     });
   }
 
@@ -65,12 +67,15 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
     return copy_[key] == found;
   }
 
-  std::string describe(FillKey key, FillVersion found, const std::string& foreign) const {
-    const bool was_possible = store_.ledger().was_current(key, found, {site_.oldest, call_.end});
-    return FillStore::finding(key, found, foreign) +
-           (was_possible ? ", and another request " + FillStore::finding(key, copy_[key])
-            : found == kAbsentVersion ? ", although it existed from the fill until the backup"
-                                      : ", which it did not hold between the fill and the backup");
+  KeyMismatch describe(FillKey key, FillVersion found, const std::string& foreign) const {
+    const FillLedger::Window since_fill{site_.oldest, call_.end};
+    if (store_.ledger().was_current(key, found, since_fill))
+      return store_.mismatch(key, found, foreign, {&copy_[key], 1},
+                             "and another request " + store_.finding(key, copy_[key]));
+    return store_.mismatch(key, found, foreign, store_.ledger().versions(key, since_fill),
+                           found == kAbsentVersion
+                               ? "although it existed from the fill until the backup"
+                               : "which it did not hold between the fill and the backup");
   }
 
   void read(const StoreView* view) {
@@ -78,93 +83,136 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
     request.view = view;
     request.accepts = std::bind_front(&RestoreCheck::accepts, this);
     request.describe = std::bind_front(&RestoreCheck::describe, this);
-    sweep_fill(store_, std::move(request), [self = shared_from_this()](const CopyCheck& swept) {
-      if (swept.flaw == CopyFlaw::kLost && !self->has_any_key_)
-        return self->conclude(
-            swept.flaw, fmt::format("was restored, but the store has none of the fill: the backup "
-                                    "is empty, or actions.{}.restore did not bring it in",
-                                    self->call_.kind));
-      if (swept.flaw != CopyFlaw::kNone)
-        return self->conclude(swept.flaw, "was restored, and " + swept.text, swept.since);
-      // A feed's sink need not be part of a backup.
-      for (const auto& views = self->store_.views(); self->views_read_ < views.size();)
-        if (const StoreView& next = views[self->views_read_++]; next.synchronous)
-          return self->read(&next);
-      self->check_time();
+    sweep_fill(store_, std::move(request), [self = shared_from_this(), view](CopyCheck swept) {
+      if (view == nullptr) self->summary_ = swept.text;
+      swept.text = "was restored, and " + swept.text;
+      if (swept.flaw == CopyFlaw::kLost && !self->has_any_key_) {
+        if (self->store_.is_stopped()) return;  // it is not known to be empty, or not to be
+        swept.flaw = CopyFlaw::kEmpty;
+        swept.text = fmt::format(
+            "was restored, but the store has none of the fill: the backup is empty, or "
+            "actions.{}.restore did not bring it in",
+            self->call_.kind);
+      }
+      if (swept.flaw != CopyFlaw::kNone && swept.flaw != CopyFlaw::kUndeclared)
+        return self->conclude(swept);
+      const StoreView* next = self->next_view(true);
+      next != nullptr ? self->read(next) : self->check_time();
     });
   }
 
+  const StoreView* next_view(bool synchronous) {
+    for (const StoreView& view : store_.views())
+      if (view.synchronous == synchronous && views_read_.insert(&view).second) return &view;
+    return nullptr;
+  }
+
   // False if it is a violation.
-  bool allow(std::optional<bool> claim, const char* member, CopyFlaw flaw,
-             const std::string& text) {
-    if (claim == true) conclude(flaw, text);
+  bool allow(std::optional<bool> claim, const char* member, const CopyCheck& check) {
+    if (claim == true) conclude(check);
     if (!claim.has_value())
       undeclared_ =
-          fmt::format("{}; set actions.{}.restore.{} to true if that is a bug, else to false", text,
-                      call_.kind, member);
+          fmt::format("{}; set actions.{}.restore.{} to true if that is a bug, else to false",
+                      check.text, call_.kind, member);
     return claim != true;
   }
 
   void check_time() {
     const FillLedger& ledger = store_.ledger();
     const BackupClaims& claims = store_.plan().fill.backups.at(call_.kind);
+    const FillLedger::Window action{call_.begin, call_.end};
     for (FillKey key = 0; key < ledger.size(); ++key) {
-      if (copy_[key] == kForeignVersion ||
-          ledger.was_current(key, copy_[key], {call_.begin, call_.end}))
-        continue;
-      if (!allow(claims.fresh, "fresh", CopyFlaw::kOutdated,
-                 fmt::format("is outdated: it has {}, which an acknowledged change had replaced "
-                             "before the action began",
-                             FillStore::finding(key, copy_[key]))))
+      if (copy_[key] == kForeignVersion || ledger.was_current(key, copy_[key], action)) continue;
+      const KeyMismatch old =
+          store_.mismatch(key, copy_[key], "", ledger.versions(key, action),
+                          "which an acknowledged change had replaced before the action began");
+      if (!allow(claims.fresh, "fresh",
+                 {.flaw = CopyFlaw::kOutdated,
+                  .text = "is outdated: it has " + old.text,
+                  .mismatches = {old}}))
         return;
       break;
     }
     std::ranges::replace(copy_, kForeignVersion, kAbsentVersion);  // never written, and so not read
     if (const auto tear = ledger.find_tear(copy_, {site_.oldest, call_.end}))
       if (!allow(
-              claims.point_in_time, "point_in_time", CopyFlaw::kTorn,
-              fmt::format(
-                  "is torn: it has {} and {}, but the first had changed before the second was so",
-                  FillStore::finding(tear->older, copy_[tear->older]),
-                  FillStore::finding(tear->newer, copy_[tear->newer]))))
+              claims.point_in_time, "point_in_time",
+              {.flaw = CopyFlaw::kTorn,
+               .text = fmt::format(
+                   "is torn: it has {} and {}, but the first had changed before the second was so",
+                   store_.finding(tear->older, copy_[tear->older]),
+                   store_.finding(tear->newer, copy_[tear->newer])),
+               .mismatches = {store_.mismatch(tear->key, copy_[tear->key], "", tear->expected,
+                                              "which is not of the other keys' instant")}}))
         return;
-    write();
+    go_on_from_backup();
   }
 
   // These changes come after every backup, so they do not disturb the check of the next one.
-  void write() {
-    SweepRequest request = site_.sweep;
-    request.blocks = {0};
-
-    write_fill(
-        store_, {.overwrites = {{0, kFillBlock}}, .timeout = request.timeout},
-        [self = shared_from_this(), request](const std::string& error) {
-          if (!error.empty())
-            return self->conclude(CopyFlaw::kUnserved,
-                                  fmt::format("was restored, but accepts no writes ({})", error),
-                                  request.timeout);
-          sweep_fill(self->store_, request, [self](const CopyCheck& swept) {
-            if (swept.flaw != CopyFlaw::kNone)
-              return self->conclude(swept.flaw, "was restored and written to, and " + swept.text,
-                                    swept.since);
-            if (!self->undeclared_.empty())
-              return self->conclude(CopyFlaw::kUndeclared, self->undeclared_);
-            self->conclude(CopyFlaw::kNone, "was restored, holds the fill and accepts writes");
-          });
-        });
+  void go_on_from_backup() {
+    FillLedger& ledger = store_.ledger();
+    for (FillKey key = 0; key < ledger.size(); ++key)
+      if (copy_[key] != ledger[key].version)
+        ledger.add(key, copy_[key], {store_.now(), store_.now()});
+    read_lagging_views();
   }
 
-  void conclude(CopyFlaw flaw, std::string text, Nanos waited = {}) {
-    if (flaw != CopyFlaw::kFailed && flaw != CopyFlaw::kUndecided && has_exited()) {
-      flaw = CopyFlaw::kFailed;
-      text += "; a restored node has exited";
+  // A feed's sink need not be part of a backup, so one that differs is no violation.
+  void read_lagging_views() {
+    SweepRequest request = site_.sweep;
+    request.view = next_view(false);
+    if (request.view == nullptr) return audit();
+    request.timeout = std::max(request.timeout, request.view->within + seconds(1));
+    sweep_fill(store_, request,
+               [self = shared_from_this(), view = request.view](const CopyCheck& swept) {
+                 if (swept.flaw != CopyFlaw::kNone) {
+                   self->site_.give_up_view(view->name);
+                   self->undeclared_ = fmt::format(
+                       "was restored, but its view {} did not come back: let actions.{}.restore "
+                       "rebuild it ({})",
+                       view->name, self->call_.kind, swept.text);
+                 }
+                 self->read_lagging_views();
+               });
+  }
+
+  void audit() {
+    site_.run_segment([self = shared_from_this()](const Result<Verdict>& audited) {
+      if (!audited) return self->done_(audited.error());
+      const std::string text = "was restored, but then " + audited->reason;
+      switch (audited->word()) {
+        case Word::kInvalid:
+          return self->conclude({.flaw = CopyFlaw::kFailed, .text = text});
+        case Word::kBlocked:
+          return self->conclude(
+              {.flaw = CopyFlaw::kUnserved, .text = text, .since = self->site_.sweep.timeout});
+        case Word::kUnknown:
+          if (!self->store_.is_stopped())
+            self->conclude({.flaw = CopyFlaw::kUndecided, .text = text});
+          return;
+        default:  // it is too short for some checkers to have anything to check
+          break;
+      }
+      if (!self->undeclared_.empty())
+        return self->conclude({.flaw = CopyFlaw::kUndeclared, .text = self->undeclared_});
+      self->conclude(
+          {.text = "was restored, holds the fill and accepts writes; " + self->summary_});
+    });
+  }
+
+  void conclude(CopyCheck check) {
+    if (check.flaw != CopyFlaw::kFailed && check.flaw != CopyFlaw::kUndecided && has_exited()) {
+      check.flaw = CopyFlaw::kFailed;
+      check.text += "; a restored node has exited";
     }
-    done_(CopyCheck{CopyKind::kRestore, call_.kind, flaw,
-                    fmt::format("the backup taken{} on {} at {}{} {}",
-                                store_.plan().fill.backups.size() > 1 ? " by " + call_.kind : "",
-                                call_.node.text(), format_point(call_.end - site_.origin),
-                                backup_.faults.empty() ? "" : " under " + backup_.faults, text),
-                    waited > Nanos{} ? waited : store_.now() - call_.end});
+    check.kind = CopyKind::kRestore;
+    check.name = call_.kind;
+    check.text = fmt::format("the backup taken{} on {} at {}{} {}",
+                             store_.plan().fill.backups.size() > 1 ? " by " + call_.kind : "",
+                             call_.node.text(), format_point(call_.end - site_.origin),
+                             backup_.faults.empty() ? "" : " under " + backup_.faults, check.text);
+    if (check.since == Nanos{}) check.since = store_.now() - call_.end;
+    done_(check);
   }
 
   const RestoreSite site_;
@@ -173,9 +221,9 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
   FillStore& store_ = site_.store;
   const ActionCall& call_ = backup_.call;
   std::vector<FillVersion> copy_ = std::vector(store_.ledger().size(), kForeignVersion);
-  size_t views_read_ = 0;
+  std::set<const StoreView*> views_read_;
   bool has_any_key_ = false;
-  std::string undeclared_;
+  std::string undeclared_, summary_;
 };
 
 }  // namespace

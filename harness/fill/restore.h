@@ -1,7 +1,8 @@
-// Replaces the cluster with one that is restored from a backup, and checks that against the ledger.
-// On the Loop's thread.
+// Replaces the cluster with one that is restored from a backup, and checks that against the ledger
+// and with a segment of its own. On the Loop's thread.
 #pragma once
 
+#include "checkers/checker.h"
 #include "checkers/history/action_calls.h"
 #include "harness/fill/sweep.h"
 
@@ -19,6 +20,8 @@ struct RestoreSite {
   FillStore& store;
   NodeCluster& cluster;
   std::function<void(Callback<void>)> start_cluster;
+  std::function<void(Callback<Verdict>)> run_segment;
+  std::function<void(const std::string&)> give_up_view;  // so that the segment leaves it out
   SweepRequest sweep;  // of everything, against the ledger's latest state
   Nanos oldest;        // every replica has had the changes up to this time
   Nanos origin;        // time 0 of the history

@@ -1,6 +1,7 @@
 #include "harness/fill/sweep.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "checkers/cluster/requests.h"
 #include "checkers/history/formatting.h"
@@ -14,27 +15,37 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
  public:
   FillSweep(FillStore& store, SweepRequest request, std::function<void(CopyCheck)> done)
       : store_(store), request_(std::move(request)), done_(std::move(done)) {
-    const bool lists = request_.view != nullptr || (request_.may_list && store.serves(f::list));
-    for (const int node : request_.nodes) passes_.push_back({{node, lists, request_.view}});
-    if (lists && request_.view == nullptr)
+    if (request_.view != nullptr || lists_first_)
+      for (const int node : request_.nodes) passes_.push_back({{node, true, request_.view}});
+    if (request_.view == nullptr)
       for (const int node : request_.nodes)
-        passes_.push_back({.source = {node},
-                           .is_extra = true,
-                           .offset = size_ / store.plan().client_node_count() * node});
+        passes_.push_back(
+            {.source = {node}, .offset = lists_first_ ? size_ / std::ssize(seen_) * node : 0});
     for (std::vector<bool>& keys : answered_) keys.resize(store.ledger().size());
   }
 
   void tick() {
     pump();
     const bool is_over = has_timed_out() || std::ranges::all_of(passes_, [this](const Pass& pass) {
-                           return !has_new_keys(pass) && pass.again.empty();
+                           return is_through(pass);
                          });
-    if (is_over && store_.clients().is_idle()) return done_(result());
+    if (is_over && store_.clients().is_idle()) {
+      store_.on_stop(nullptr);
+      return done_(result());
+    }
     store_.after(kFillRetryPause / 4, [self = shared_from_this()] { self->tick(); });
+  }
+
+  void stop() const {
+    if (const auto flaw = proven_flaw()) done_(*flaw);
   }
 
  private:
   static constexpr int kChangingTimeouts = 10;  // for answers that change, but come no closer
+  static constexpr int kListTimeoutsMax = 3;
+  static constexpr size_t kMismatchesMax = 1000;
+  // Some stores look at every key for a list, so listing all would take quadratic time.
+  static constexpr Nanos kListTimePerKey = microseconds(250), kListTimeMin = seconds(2);
 
   struct Wrong {
     FillVersion found;
@@ -42,33 +53,61 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
   };
   struct Pass {
     FillSource source;
-    bool is_extra = false;  // it leaves out what another node has answered
-    FillKey offset = 0, cursor = 0;
+    int64_t offset = 0, cursor = 0;
+    Nanos began = kNever;
+    int open = 0, timeouts = 0;
+    bool is_quick = false;  // its last answer was, so several lists at once will not time out
     std::deque<std::pair<FillKey, Nanos>> again;  // and from when on
     Nanos rests_until = {};
     std::map<FillKey, Wrong> wrong;
     std::set<FillKey> unserved;
-    FillAnswer error = {};
+    std::string error;
   };
 
   bool has_timed_out() const {
-    return store_.now() >=
-           std::min(changed_ + request_.timeout, progress_ + request_.timeout * kChangingTimeouts);
+    return store_.now() >= std::min(changed_ + store_.patience(request_.timeout),
+                                    progress_ + request_.timeout * kChangingTimeouts);
   }
 
-  bool has_new_keys(const Pass& pass) const {
-    return pass.cursor < size_ && (!pass.is_extra || store_.now() < reads_end_);
+  bool has_new_keys(const Pass& pass) const { return pass.cursor < size_; }
+  bool is_through(const Pass& pass) const {
+    return !has_new_keys(pass) && pass.again.empty() && pass.open == 0;
+  }
+  bool is_optional(const Pass& pass) const { return lists_first_ && pass.source.lists; }
+
+  bool must_read(FillKey key) const {
+    return !lists_first_ || key < kFirstFillKey || !(answered_[0][key] || answered_[1][key]);
+  }
+
+  bool should_ask(const Pass& pass, FillKey key) const {
+    if (pass.source.lists && key >= kFirstFillKey) return true;
+    if (store_.ledger()[key].issued == 0 || is_optional(pass)) return false;
+    return must_read(key) || (store_.now() - pass.began < request_.read_time &&
+                              !(answered_[0][key] && seen_[pass.source.node][key]));
+  }
+
+  bool must_wait(const Pass& pass) const {
+    if (is_optional(pass) && !pass.is_quick && pass.open > 0) return true;
+    return store_.now() < pass.rests_until ||
+           (!pass.source.lists && std::ranges::any_of(passes_, [&](const Pass& other) {
+             return is_optional(other) && other.source.node == pass.source.node &&
+                    !is_through(other);
+           }));
   }
 
   std::optional<FillKey> next_key(Pass& pass) {
-    if (store_.now() < pass.rests_until) return std::nullopt;
+    if (must_wait(pass)) return std::nullopt;
+    pass.began = std::min(pass.began, store_.now());
+    if (is_optional(pass) &&
+        (pass.timeouts >= kListTimeoutsMax ||
+         store_.now() - pass.began > std::max(kListTimeMin, kListTimePerKey * size_)))
+      pass.cursor = size_;
     while (has_new_keys(pass)) {
-      const FillKey place = (pass.cursor + pass.offset) % size_,
-                    key = request_.blocks[place / kFillBlock] + place % kFillBlock;
-      pass.cursor += pass.source.lists ? kFillBlock : 1;
-      if (pass.source.lists ||
-          (store_.ledger()[key].issued > 0 && !(pass.is_extra && answered_[0][key])))
-        return key;
+      const int64_t place = (pass.cursor + pass.offset) % size_;
+      const auto key =
+          static_cast<FillKey>(request_.blocks[place / kFillBlock] + place % kFillBlock);
+      pass.cursor += pass.source.range_with(key).count;
+      if (should_ask(pass, key)) return key;
     }
     if (pass.again.empty() || store_.now() < pass.again.front().second) return std::nullopt;
     const FillKey key = pass.again.front().first;
@@ -84,13 +123,17 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
             store_.clients().has_room(pass.source.node) ? next_key(pass) : std::nullopt;
         if (!key) continue;
         sent = true;
-        store_.read(pass.source, pass.source.range_with(*key),
-                    [self = shared_from_this(), &pass, first = *key](const FillAnswer& answer) {
-                      answer.ok() ? self->take(pass, first, answer)
-                                  : self->take_error(pass, first, answer);
-                      ++self->turn_;
-                      self->pump();
-                    });
+        ++pass.open;
+        store_.read(
+            pass.source, pass.source.range_with(*key),
+            [self = shared_from_this(), &pass, first = *key,
+             begin = store_.now()](const FillAnswer& answer) {
+              --pass.open;
+              pass.is_quick = self->store_.now() - begin < self->store_.plan().spec.op_timeout / 16;
+              answer.ok() ? self->take(pass, first, answer) : self->take_error(pass, first, answer);
+              ++self->turn_;
+              self->pump();
+            });
       }
   }
 
@@ -98,20 +141,30 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
   void take_error(Pass& pass, FillKey key, const FillAnswer& answer) {
     const bool redirected = answer.outcome == RequestOutcome::kRedirected;
     pass.unserved.erase(key);
-    if (redirected && (pass.is_extra || answered_[pass.source.lists][key])) {
-      if (pass.is_extra) pass.rests_until = store_.now() + kFillRetryPause;
+    if (redirected && answered_[pass.source.lists][key]) {
+      note_seen(pass, key);
       progress_ = changed_ = store_.now();
       return;
     }
+    const bool is_slow = is_optional(pass) && answer.error_class == Symbol("timeout") &&
+                         ++pass.timeouts >= kListTimeoutsMax;
+    if (is_slow || (redirected && (is_optional(pass) || !must_read(key)))) {
+      pass.rests_until = store_.now() + kFillRetryPause;
+      return;
+    }
     pass.unserved.insert(key);
-    // While a client program starts again, its other requests fail in other ways.
-    if (!is_client_failure(pass.error.error_class)) pass.error = answer;
+    pass.error = answer.text;
     pass.again.emplace_back(key, store_.now() + kFillRetryPause);
     pass.rests_until = store_.now() + kFillRetryPause / 4;
   }
 
+  void note_seen(const Pass& pass, FillKey first) {
+    for (FillKey key = first; key < pass.source.range_with(first).end(); ++key)
+      answered_[pass.source.lists][key] = seen_[pass.source.node][key] = true;
+  }
+
   void take(Pass& pass, FillKey first, const FillAnswer& answer) {
-    answered_[pass.source.lists][first] = true;
+    note_seen(pass, first);
     pass.unserved.erase(first);
     bool is_behind = false;
     for (FillKey key = first; const FillVersion found : answer.versions) {
@@ -134,12 +187,19 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
   }
 
   CopyCheck wrong_answer(CopyFlaw flaw, const Pass& pass, FillKey key) const {
-    const Wrong& wrong = pass.wrong.at(key);
-    CopyCheck check{
-        .flaw = flaw,
-        .text = fmt::format("{} returned {}; {} wrong there", store_.source_name(pass.source),
-                            request_.describe(key, wrong.found, wrong.foreign),
-                            counted(pass.wrong.size(), "key is", "keys are"))};
+    CopyCheck check{.flaw = flaw};
+    const auto add = [&](const Pass& at, FillKey one, const Wrong& wrong) {
+      if (check.mismatches.size() == kMismatchesMax) return;
+      KeyMismatch& mismatch =
+          check.mismatches.emplace_back(request_.describe(one, wrong.found, wrong.foreign));
+      mismatch.text = store_.source_name(at.source) + " returned " + mismatch.text;
+    };
+    add(pass, key, pass.wrong.at(key));
+    for (const Pass& other : passes_)
+      for (const auto& [one, wrong] : other.wrong)
+        if (&other != &pass || one != key) add(other, one, wrong);
+    check.text = fmt::format("{}; {} wrong there", check.mismatches.front().text,
+                             counted(pass.wrong.size(), "key is", "keys are"));
     if (flaw != CopyFlaw::kStuck) return check;
     check.since = store_.now() - changed_;
     if (check.since < request_.timeout) check.flaw = CopyFlaw::kUndecided;
@@ -151,55 +211,74 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
 
   // Where replicas may lag, a write is lost only if none of them has it.
   bool is_lost(const Pass& pass, FillKey key) const {
-    const auto lacks_it = [&](const Pass& other) {
-      return other.is_extra || other.wrong.contains(key);
+    const auto lacks_it = [&](int node) {
+      return std::ranges::any_of(passes_, [&](const Pass& other) {
+        return other.source.node == node && other.wrong.contains(key);
+      });
     };
     return !store_.may_lag(pass.source) ||
            (request_.view == nullptr && store_.now() >= changed_ + request_.timeout &&
-            std::ssize(request_.nodes) == store_.plan().client_node_count() &&
-            std::ranges::all_of(passes_, lacks_it));
+            request_.nodes.size() == seen_.size() && std::ranges::all_of(request_.nodes, lacks_it));
   }
 
-  CopyCheck result() const {
+  std::optional<CopyCheck> proven_flaw() const {
     for (const Pass& pass : passes_)
       for (const auto& [key, wrong] : pass.wrong) {
         if (wrong.found == kForeignVersion) return wrong_answer(CopyFlaw::kUnwritten, pass, key);
         if (is_lost(pass, key)) return wrong_answer(CopyFlaw::kLost, pass, key);
       }
+    return std::nullopt;
+  }
+
+  std::string summary() const {
+    int64_t keys = 0, of_workloads = 0, singly = 0, everywhere = 0;
+    for (const FillKey block : request_.blocks)
+      for (FillKey key = block; key < block + kFillBlock; ++key) {
+        if (store_.ledger()[key].acknowledged == kNever) continue;
+        ++(key < kFirstFillKey ? of_workloads : keys);
+        singly += answered_[0][key];
+        everywhere +=
+            std::ranges::all_of(request_.nodes, [&](int node) { return seen_[node][key]; });
+      }
+    std::string text = grouped(keys) + " keys of the fill were read back";
+    if (request_.view != nullptr) text += " through the view " + request_.view->name;
+    if (of_workloads > 0) text += fmt::format(", and {} of the workload", of_workloads);
+    if (const int64_t all = keys + of_workloads; lists_first_ && std::min(singly, everywhere) < all)
+      text += fmt::format(" ({}% singly, {}% on every node)", 100 * singly / all,
+                          100 * everywhere / all);
+    return text;
+  }
+
+  CopyCheck result() const {
+    if (const auto flaw = proven_flaw()) return *flaw;
     for (const Pass& pass : passes_) {
       if (!pass.wrong.empty())
         return wrong_answer(CopyFlaw::kStuck, pass, pass.wrong.begin()->first);
-      if (pass.unserved.empty()) continue;
-
-      // No store claims to list a block within the timeout.
-      return {.flaw = is_client_failure(pass.error.error_class) ||
-                              (pass.source.lists && pass.error.error_class == Symbol("timeout"))
-                          ? CopyFlaw::kUndecided
-                          : CopyFlaw::kUnserved,
-              .text = fmt::format("{} kept failing for the key {} ({})",
-                                  store_.source_name(pass.source),
-                                  FillStore::key_name(*pass.unserved.begin()), pass.error.text),
-              .since = store_.now() - changed_};
+      if (!pass.unserved.empty())
+        return {.flaw = CopyFlaw::kUnserved,
+                .text = fmt::format("{} kept failing for the key {} ({})",
+                                    store_.source_name(pass.source),
+                                    store_.key_name(*pass.unserved.begin()), pass.error),
+                .since = store_.now() - changed_};
     }
     if (passes_.empty() ||
         std::ranges::any_of(passes_, [this](const Pass& pass) { return has_new_keys(pass); }))
       return {.flaw = CopyFlaw::kUndecided, .text = "the fill was not read to its end"};
-    int64_t keys = 0;
-    for (const FillKey block : request_.blocks)
-      for (FillKey key = block; key < block + kFillBlock; ++key)
-        keys += store_.ledger()[key].issued > 0;
-    return {.text = fmt::format(
-                "{} keys of the fill were read back{}", grouped(keys),
-                request_.view == nullptr ? "" : " through the view " + request_.view->name)};
+    if (std::ranges::max(passes_ | std::views::transform(&Pass::timeouts)) >= kListTimeoutsMax)
+      return {.flaw = CopyFlaw::kUndeclared,
+              .text = summary() + ", but its lists took longer than --op-timeout"};
+    return {.text = summary()};
   }
 
   FillStore& store_;
   const SweepRequest request_;
   const std::function<void(CopyCheck)> done_;
-  const FillKey size_ = static_cast<FillKey>(request_.blocks.size()) * kFillBlock;
-  const Nanos reads_end_ = store_.now() + request_.read_time;
+  const int64_t size_ = std::ssize(request_.blocks) * kFillBlock;
+  const bool lists_first_ = request_.view == nullptr && request_.may_list && store_.serves(f::list);
   std::vector<Pass> passes_;
   std::array<std::vector<bool>, 2> answered_;  // by any node: to a read, and to a list
+  std::vector<std::vector<bool>> seen_{store_.plan().client_nodes.size(),
+                                       std::vector<bool>(store_.ledger().size())};  // by node
   Nanos progress_ = store_.now(), changed_ = progress_;
   size_t turn_ = 0;
 };
@@ -207,8 +286,9 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
 }  // namespace
 
 void sweep_fill(FillStore& store, SweepRequest request, std::function<void(CopyCheck)> done) {
-  store.after({}, [sweep = std::make_shared<FillSweep>(store, std::move(request),
-                                                       std::move(done))] { sweep->tick(); });
+  const auto sweep = std::make_shared<FillSweep>(store, std::move(request), std::move(done));
+  store.on_stop([sweep] { sweep->stop(); });
+  store.after({}, [sweep] { sweep->tick(); });
 }
 
 }  // namespace assay

@@ -11,15 +11,17 @@ struct SweepRequest {
   std::vector<int> nodes;       // as in FillSource
   const StoreView* view = nullptr;
   bool may_list = true;
-  // Where the store lists, single keys are also read for this long, each on one node.
+  // Where the store lists, each key is then read singly on one node, and on those that were too
+  // slow to list it. After this time, only the keys that no node has returned are.
   Nanos read_time = {};
   Nanos timeout = {};  // without progress
   std::function<bool(FillKey, FillVersion)> accepts;
-  std::function<std::string(FillKey, FillVersion, const std::string& foreign)> describe;
+  std::function<KeyMismatch(FillKey, FillVersion, const std::string& foreign)> describe;
 };
 
 // A source that may lag is read again while its wrong answers change. The result has no kind or
-// name, and no request is open any more.
+// name, and no request is open any more. If the store is stopped, `done` runs only for a proven
+// flaw.
 void sweep_fill(FillStore& store, SweepRequest request, std::function<void(CopyCheck)> done);
 
 }  // namespace assay

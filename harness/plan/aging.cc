@@ -17,13 +17,6 @@ constexpr size_t kFaultsPerSegment = 3;
 // In percent of a soak. Growth only shows beside steady data, and in a process that lives long.
 constexpr int64_t kGrowsUntil = 30, kCalmFrom = 45, kCalmUntil = 85;
 
-// Its checker accounts for every revision of the store, or its steps for every request.
-bool needs_own_store(const Plan& plan) {
-  return plan.workload->follows_script() ||
-         std::ranges::any_of(plan.workload->ops(),
-                             [](Symbol op) { return is_api_call(op) || op == f::watch; });
-}
-
 std::string obstacle_to_fill(const Plan& plan) {
   const std::vector<Symbol> ops = plan.target->ops();
   if (std::ranges::count(ops, f::read) == 0 || std::ranges::count(ops, f::write) == 0)
@@ -42,6 +35,12 @@ bool keeps_its_process(const Nemesis& fault) {
 }
 
 }  // namespace
+
+bool needs_own_store(const Plan& plan) {
+  return plan.workload->follows_script() ||
+         std::ranges::any_of(plan.workload->ops(),
+                             [](Symbol op) { return is_api_call(op) || op == f::watch; });
+}
 
 Result<void> plan_aging(Plan& plan) {
   const TestSpec& spec = plan.spec;
@@ -84,15 +83,36 @@ Result<void> plan_aging(Plan& plan) {
   if (claims.data_bytes_max > 0)
     fill.keys =
         std::clamp<int64_t>(claims.data_bytes_max / 4 / (fill.value_bytes + kKeyBytes), 1, asked);
+  plan.fill_goal = fill.keys;
+  plan.layout.data_time = fill.extra_time();
   return {};
 }
 
-std::set<const Nemesis*> SoakPlanner::deal(bool keeps_processes) {
+Result<Plan> plan_restored_segment(const Plan& run, int number, Nanos now) {
+  Plan plan = run;
+  plan.kind = SegmentKind::kRestored;
+  plan.key_prefix = fmt::format("r{}-", number);
+  plan.origin = now;
+  plan.faults.clear();
+  TestSpec& spec = plan.spec;
+  spec.time_limit = milliseconds(500);
+  spec.nemesis.emplace();
+  spec.episodes.clear();
+  spec.require.clear();
+  spec.script = {};
+  spec.soak = spec.warm_up = std::nullopt;
+  spec.measure = spec.fail_fast = false;
+  spec.thresholds["ok_per_f"] = spec.thresholds["conflicts_percent"] = 0;
+  if (auto planned = plan_load(plan); !planned) return planned.error();
+  return plan;
+}
+
+std::set<const Nemesis*> SoakPlanner::deal(const Rng& rng, bool keeps_processes) {
   std::vector<const Nemesis*> more;
-  for (const PlannedFault& fault : plan_.cluster_faults)
+  for (const PlannedFault& fault : whole_.cluster_faults)
     if (!spent_.contains(fault.nemesis) && std::ranges::count(deck_, fault.nemesis) == 0)
       more.push_back(fault.nemesis);
-  plan_.rng().stream("deck").shuffle(more);
+  rng.stream("deck").shuffle(more);
   deck_.insert(deck_.end(), more.begin(), more.end());
   std::set<const Nemesis*> hand;
   for (const Nemesis* fault : deck_) {
@@ -106,47 +126,66 @@ std::set<const Nemesis*> SoakPlanner::deal(bool keeps_processes) {
   std::erase_if(deck_, [&](const Nemesis* fault) { return hand.contains(fault); });
   // One of the others joins them, or the same three would always meet.
   if (!deck_.empty())
-    if (const Nemesis* extra = deck_[plan_.rng().stream("extra").below(deck_.size())];
+    if (const Nemesis* extra = deck_[rng.stream("extra").below(deck_.size())];
         keeps_its_process(*extra) && !extra->traits().runs_once())
       hand.insert(extra);
   return hand;
 }
 
-Result<void> SoakPlanner::plan_segment(Nanos age) {
-  const Nanos whole = asked_.soak.value_or(Nanos{}), percent = whole / 100;
-  ++plan_.segment;
-  is_last_ = age + asked_.time_limit * 2 > whole;
+// Its verdict is the soak's. So it has the faults that are sure to take effect, and those that the
+// user has named and that are still owed.
+std::set<const Nemesis*> SoakPlanner::deal_last(const Rng& rng,
+                                                const std::set<std::string>& tested) {
+  const auto threshold = whole_.spec.thresholds.find("faults_reached");
+  const bool owes_all = threshold == whole_.spec.thresholds.end() || threshold->second > 0;
+  std::set<const Nemesis*> hand;
+  for (const PlannedFault& fault : whole_.cluster_faults)
+    if (const std::string kind(fault.nemesis->kind());
+        !spent_.contains(fault.nemesis) &&
+        (fault.reach.in_turn || whole_.fill.backups.contains(kind) ||
+         std::ranges::count(default_nemeses(), fault.nemesis) > 0 ||
+         (owes_all && !tested.contains(kind))))
+      hand.insert(fault.nemesis);
+  return hand.empty() && owes_all ? deal(rng, false) : hand;
+}
+
+Result<Plan> SoakPlanner::plan_segment(int64_t number, Nanos age,
+                                       const std::set<std::string>& tested) {
+  const Nanos percent = std::max(time_, seconds(1)) / 100, usual = whole_.spec.time_limit;
+  const bool is_last = age + usual * 2 > time_;
+  Plan plan = whole_;
+  plan.kind = is_last ? SegmentKind::kLast : SegmentKind::kEarlier;
+  plan.segment = number;
+  plan.key_prefix = fmt::format("s{}-", number);
+  plan.origin = age;
+
   // It aims to be done early, so that a slow segment does not cost keys.
   const int64_t share =
-      is_last_ ? 100
-               : std::clamp<int64_t>((age + asked_.time_limit) * 2 / (percent * kGrowsUntil / 100),
-                                     1, 100);
-  const bool has_aimed_at_all = fill_goal_ == 0 || fill_goal_ == plan_.fill.keys;
-  fill_goal_ =
-      age < percent * kGrowsUntil || !has_aimed_at_all ? (plan_.fill.keys * share + 99) / 100 : 0;
-  std::set<const Nemesis*> hand;
-  if (!is_last_) hand = deal(age >= percent * kCalmFrom && age < percent * kCalmUntil);
-  // The last segment's verdict is the soak's, so it has faults that are sure to take effect.
-  for (const PlannedFault& fault : plan_.cluster_faults)
-    if (is_last_ && !spent_.contains(fault.nemesis) &&
-        (fault.reach.in_turn || plan_.fill.backups.contains(std::string(fault.nemesis->kind())) ||
-         std::ranges::count(default_nemeses(), fault.nemesis) > 0))
-      hand.insert(fault.nemesis);
+      is_last ? 100
+              : std::clamp<int64_t>((age + usual) * 2 / (percent * kGrowsUntil / 100), 1, 100);
+  const bool has_aimed_at_all = fill_goal_ == 0 || fill_goal_ == plan.fill.keys;
+  plan.fill_goal = fill_goal_ =
+      age < percent * kGrowsUntil || !has_aimed_at_all ? (plan.fill.keys * share + 99) / 100 : 0;
+
+  const std::set<const Nemesis*> hand =
+      is_last ? deal_last(plan.rng(), tested)
+              : deal(plan.rng(), age >= percent * kCalmFrom && age < percent * kCalmUntil);
   for (const Nemesis* fault : hand)  // also the last segment may be followed by another
     if (fault->traits().runs_once() || fault->reach().in_turn) spent_.insert(fault);
-  TestSpec& spec = plan_.spec = asked_;
-  plan_.faults.clear();
+  std::erase_if(plan.faults,
+                [&](const PlannedFault& fault) { return !hand.contains(fault.nemesis); });
+
+  TestSpec& spec = plan.spec;
   std::vector<FaultSpec>& named = spec.nemesis.emplace();
-  for (const PlannedFault& fault : plan_.cluster_faults) {
-    if (!hand.contains(fault.nemesis)) continue;
-    plan_.faults.push_back(fault);
+  for (const PlannedFault& fault : plan.faults)
     named.push_back({std::string(fault.nemesis->kind()), fault.shapes});
-  }
+  if (is_last) spec.time_limit = std::max(usual, milliseconds(to_ms(time_ - age)));
+  spec.deadline += (spec.time_limit - usual) * 2;
   if (spec.episodes.empty()) spec.episodes = {kAnyFault};
   keep_possible_episodes(spec);
   spec.thresholds.emplace("pairs_reached", 0);
-  plan_.not_tested.clear();  // the run's spec has those of the whole soak
-  return plan_load(plan_);
+  if (auto planned = plan_load(plan); !planned) return planned.error();
+  return plan;
 }
 
 }  // namespace assay

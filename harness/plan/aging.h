@@ -1,4 +1,4 @@
-// Plans the fill of a run, and the segments of a soak. See docs/aging.md.
+// Plans the fill of a run, and the segments of a soak and of a restore. See docs/aging.md.
 #pragma once
 
 #include <deque>
@@ -10,26 +10,30 @@ namespace assay {
 // After the workload and the faults are chosen.
 Result<void> plan_aging(Plan& plan);
 
-// Chooses the faults of each segment. Pure.
+// Whether its checker accounts for every revision of the store, or its steps for every request.
+bool needs_own_store(const Plan& plan);
+
+// A moment of the run's workload without faults, and the final audit. `number` counts the restores.
+Result<Plan> plan_restored_segment(const Plan& run, int number, Nanos now);
+
+// Plans the segments of a soak on one cluster. Pure.
 class SoakPlanner {
  public:
-  explicit SoakPlanner(Plan& plan) : plan_(plan), asked_(plan.spec) {}
+  // The plan must outlive it.
+  SoakPlanner(const Plan& whole, Nanos time) : whole_(whole), time_(time) {}
 
-  // Changes the plan to that of the next segment, which begins at this age of the cluster.
-  Result<void> plan_segment(Nanos age);
-  bool is_last() const { return is_last_; }
-  // The size that the fill should have in that segment; 0 once it has stopped growing.
-  int64_t fill_goal() const { return fill_goal_; }
+  // It begins at this age of the cluster. `tested` has the kinds of fault whose goal is met.
+  Result<Plan> plan_segment(int64_t number, Nanos age, const std::set<std::string>& tested);
 
  private:
-  std::set<const Nemesis*> deal(bool keeps_processes);
+  std::set<const Nemesis*> deal(const Rng& rng, bool keeps_processes);
+  std::set<const Nemesis*> deal_last(const Rng& rng, const std::set<std::string>& tested);
 
-  Plan& plan_;
-  const TestSpec asked_;
+  const Plan& whole_;
+  const Nanos time_;
   std::deque<const Nemesis*> deck_;
   std::set<const Nemesis*> spent_;
-  bool is_last_ = false;
-  int64_t fill_goal_ = 0;
+  int64_t fill_goal_ = -1;  // of the latest segment; 0 once the fill has stopped growing
 };
 
 }  // namespace assay

@@ -109,7 +109,7 @@ FaultSite fault_site(const Plan& plan) {
   return site;
 }
 
-const sim::Program& simulated_program(const Plan& plan) {
+const sim::Program& simulated_program(const ClusterPlan& plan) {
   return sim::find_program(*plan.target->daemons());
 }
 

@@ -17,7 +17,7 @@ FaultSite fault_site(const Plan& plan);
 Reach reach_in(const Plan& plan, const Nemesis& nemesis);
 std::vector<NodeGroup> groups_with_membership(const Plan& plan);  // and with enough nodes for it
 
-const sim::Program& simulated_program(const Plan& plan);  // of a simulated plan
+const sim::Program& simulated_program(const ClusterPlan& plan);  // of a simulated plan
 bool can_be_simulated(const Target& target);
 Error not_simulated(const std::string& target);
 

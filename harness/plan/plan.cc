@@ -113,7 +113,7 @@ Result<void> plan_workload(Plan& plan) {
   options.script = spec.script;
   options.queue = plan.target->claims().queue();
   options.audit_timeout = recovery_times(plan).audit.timeout;
-  options.audit_latest = recovery_times(plan).latest;
+  options.audit_latest = recovery_times(plan, plan.origin).latest;
   if (!plan.target->claims().linearizable_reads()) options.replicas = Replicas::kLagging;
   if (spec.weak_contract) options.replicas = Replicas::kLaggingWithOwnRevisions;
   // A measurement gives every store the same load.
@@ -188,6 +188,8 @@ void plan_times(Plan& plan) {
 Result<Plan> plan_target(const TestSpec& spec, const TargetInfo* loaded) {
   Plan plan;
   plan.spec = spec;
+  // Every stored spec has a deadline, and one that Assay chose is never shorter than the default.
+  plan.has_strict_deadline = spec.deadline_is_flag || spec.deadline < TestSpec{}.deadline;
   if (spec.nodes && (*spec.nodes < 1 || *spec.nodes > 64)) {
     return input_error("--nodes: expected 1 to 64, found " + std::to_string(*spec.nodes));
   }
@@ -235,6 +237,7 @@ Result<Plan> plan_target(const TestSpec& spec, const TargetInfo* loaded) {
   if (auto placed = plan.target->installation().place(placement); !placed) return placed.error();
   if (auto planned = plan_upgrade(plan, *info); !planned) return planned.error();
   plan_workers(plan);
+  plan.all_clients = plan.clients();
   note_what_nobody_asks_for(plan);
   return plan;
 }
@@ -274,7 +277,8 @@ Result<Plan> make_plan(const TestSpec& spec, const TargetInfo* loaded) {
   // Goals begin until half of the deadline, and a sequence may need several elections.
   if (plan.pacing && spec.deadline == TestSpec{}.deadline && !spec.deadline_is_flag)
     plan.spec.deadline = std::max(plan.spec.deadline, time_scale(plan.target->claims()) * 60 * std::ssize(plan.pacing->goals));
-  
+  // A soak's segments have probes even if the whole has none.
+  plan.all_clients = plan.clients() + (plan.fill_clients_per_node() + (spec.soak ? 1 : 0)) * plan.client_node_count();
   note_limits(plan);
   return plan;
 }

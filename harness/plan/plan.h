@@ -1,5 +1,5 @@
-// Plan: a spec with everything looked up and decided, before any process is started: what is
-// missing is said here. Running a plan needs no further choice but the draws of its seed.
+// A spec with everything looked up and decided, before any process is started: what is missing is
+// said here. Running a plan needs no further choice but the draws of its seed.
 #pragma once
 
 #include <map>
@@ -42,61 +42,36 @@ struct FillPlan {
 struct PlannedVariant {
   int version = 0;  // 0: before any upgrade
   std::string change;
-  std::unique_ptr<Target> target;
+  std::shared_ptr<Target> target;
 };
 
-struct Plan {
+// What only a new cluster can change. Its copies share the target.
+struct ClusterPlan {
   TestSpec spec;  // as used: what was left open is filled in
   uint64_t seed = 0;
-  const Workload* workload = nullptr;
-  std::unique_ptr<OwnWorkload> own_workload;  // the same, if it is of the store's own operations
-  std::optional<StockCalls> stock_calls;      // if that is a stock workload
-  std::unique_ptr<WorkloadRun> load;  // of this run
   TargetInfo::Settings settings;      // every option of the target
   std::vector<std::string> canaries;  // switches in `settings` that make the target wrong
   std::vector<OptionRole> unmapped_roles;  // asked for, but no option of the target serves them
-  std::unique_ptr<Target> target;
+  std::shared_ptr<Target> target;
   std::vector<PlannedVariant> upgrades;  // what a rolling upgrade starts, one after the other
   std::vector<PlannedVariant> restarts;  // what an orderly restart of a filled store starts
   std::vector<NodeGroup> upgraded_groups;  // those that it changes, in the order of the upgrade
-  std::vector<std::unique_ptr<Nemesis>> own_faults;  // of the target, in use or not
-  std::vector<PlannedFault> faults;
-  std::vector<PlannedFault> cluster_faults;  // the same, but of all segments of a soak
+  std::vector<std::shared_ptr<Nemesis>> own_faults;  // of the target, in use or not
+  std::vector<PlannedFault> cluster_faults;  // that its segments may use
   FillPlan fill;
-  int64_t segment = 0;  // of a soak, from 1
-  Nanos origin;         // the deadline counts from this time of the loop
   bool starts_nodes = true;  // else there are no agents, and no network of ours
   bool in_process = false;   // nor nodes anywhere
   std::vector<Host> hosts;   // where the nodes are; empty: on this machine
   Layout layout;             // addresses and ports are those of the chosen network
   std::vector<int> client_nodes;  // the indexes of those that serve clients
-  int concurrency = 20;
-  int group_size = 10;
-  bool contends = true;  // two writers meet on a key
-  Nanos lead_in;
-  std::optional<Pacing> pacing;  // empty: faults come at a fixed interval, for a fixed duration
-  Measuring measuring;
-  sim::Settings simulation;  // of a simulated run
-  Nanos interval;
-  Nanos duration;
-  std::vector<std::string> not_claimed;  // sentences: what is not asked of the target
-  std::vector<std::string> not_tested;   // sentences: powers that are absent, …
-  std::vector<std::string> warnings;     // as in TargetInfo
+  int all_clients = 0;            // at once, with the fill's
+  int number = 1;                 // among the clusters of a soak
+  sim::Settings simulation;       // of a simulated run
+  bool has_strict_deadline = false;   // the time for the fill and for restores counts too
+  std::vector<std::string> warnings;  // as in TargetInfo
 
-  // The workload's workers and the probes, and the index of the node that each is pinned to.
-  int clients() const { return first_write_probe() + measuring.write_probes; }
   int fill_clients_per_node() const { return fill.keys == 0 ? 0 : target->client_kind() == ClientKind::kProgramPerWorker ? 2 : 4; }
-  int all_clients() const { return clients() + fill_clients_per_node() * client_node_count(); }
-  Worker first_write_probe() const { return concurrency + (pacing ? pacing->probes : 0); }
-  int node_of(Worker client) const {
-    const int nodes = client_node_count();
-    return client_nodes[client < concurrency ? node_of_worker(client, group_size, nodes) : (client - concurrency) % nodes];
-  }
   int client_node_count() const { return static_cast<int>(client_nodes.size()); }
-  WorkloadProgram* workload_program() const { return own_workload ? own_workload->design().program.get() : nullptr; }
-  Rng rng() const { return segment == 0 ? Rng(seed) : Rng(seed).stream(key_prefix()); }
-  // Each segment's workload has keys of its own, so that its history begins with an empty store.
-  std::string key_prefix() const { return segment == 0 ? "" : "s" + std::to_string(segment) + "-"; }
   bool is_simulated() const { return spec.backend == BackendKind::kSim; }
   bool in_private_net() const { return !is_simulated() && hosts.empty() && spec.net == NetMode::kPrivate; }
   // A store with groups may have more nodes than there are hosts, which then take them in turn.
@@ -105,6 +80,48 @@ struct Plan {
   bool has_packets() const { return (!hosts.empty() && !shares_hosts()) || in_private_net(); }
   // The links between its nodes are proxies of ours.
   bool has_proxies() const { return !is_simulated() && hosts.empty() && spec.net == NetMode::kLoopback; }
+};
+
+enum class SegmentKind : uint8_t {
+  kLast,      // or the only one: it reads the whole fill, and its backups are restored
+  kEarlier,   // of a soak
+  kRestored,  // the audit of a cluster that was built from a backup
+};
+
+// One segment on such a cluster: its workload, faults, goals, load and times. A run is one segment;
+// harness/plan/aging.h derives others from its plan.
+struct Plan : ClusterPlan {
+  const Workload* workload = nullptr;
+  std::shared_ptr<OwnWorkload> own_workload;  // the same, if it is of the store's own operations
+  std::optional<StockCalls> stock_calls;      // if that is a stock workload
+  std::shared_ptr<WorkloadRun> load;          // of this segment
+  std::vector<PlannedFault> faults;
+  SegmentKind kind = SegmentKind::kLast;
+  int64_t segment = 0;     // of a soak, from 1
+  std::string key_prefix;  // so that the history of a later segment begins with an empty store
+  int64_t fill_goal = 0;   // the fill first grows to so many keys
+  Nanos origin;            // the time of the loop at which it begins
+  int concurrency = 20;
+  int group_size = 10;
+  bool contends = true;  // two writers meet on a key
+  Nanos lead_in;
+  std::optional<Pacing> pacing;  // empty: faults come at a fixed interval, for a fixed duration
+  Measuring measuring;
+  Nanos interval;
+  Nanos duration;
+  std::vector<std::string> not_claimed;  // sentences: what is not asked of the target
+  std::vector<std::string> not_tested;   // sentences: powers that are absent, …
+
+  // The workload's workers and the probes, and the index of the node that each is pinned to.
+  int clients() const { return first_write_probe() + measuring.write_probes; }
+  Worker first_write_probe() const { return concurrency + (pacing ? pacing->probes : 0); }
+  int node_of(Worker client) const {
+    const int nodes = client_node_count();
+    return client_nodes[client < concurrency ? node_of_worker(client, group_size, nodes) : (client - concurrency) % nodes];
+  }
+  WorkloadProgram* workload_program() const { return own_workload ? own_workload->design().program.get() : nullptr; }
+  Rng rng() const { return key_prefix.empty() ? Rng(seed) : Rng(seed).stream(key_prefix); }
+
   // Those of the workload, as far as the contract asks for them.
   std::vector<std::string> checkers() const;
   // The history's header: what the checkers must know.

@@ -8,7 +8,7 @@
 
 namespace assay {
 
-RecoveryTimes recovery_times(const Plan& plan) {
+RecoveryTimes recovery_times(const ClusterPlan& plan, Nanos origin) {
   const TestSpec& spec = plan.spec;
   const Claims claims = plan.target->claims();
   RecoveryTimes times{.stated = spec.recovery_time.value_or(claims.recovery_time)};
@@ -21,7 +21,7 @@ RecoveryTimes recovery_times(const Plan& plan) {
     times.gap_max = std::max(kDefaultGapMax, gap_allowed(timing)) + plan.fill.extra_time();
   }
   times.outage_limit = outage_limit(std::max(times.gap_max, times.stated));
-  times.latest = plan.origin + spec.deadline - std::min(spec.deadline / 2, seconds(60));
+  times.latest = origin + spec.deadline - std::min(spec.deadline / 2, seconds(60));
   times.audit = {audit_time(times.gap_max, spec.op_timeout, claims.rejoin_time) + seconds(1),
                  times.latest};
   return times;

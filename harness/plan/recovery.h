@@ -5,7 +5,7 @@
 
 namespace assay {
 
-struct Plan;
+struct ClusterPlan;
 
 struct RecoveryTimes {
   Nanos stated;        // by --recovery-time, else by the target's claim; 0: by neither
@@ -15,6 +15,7 @@ struct RecoveryTimes {
   ProgressWait audit;  // a little longer than the checkers allow, so that they can decide
 };
 
-RecoveryTimes recovery_times(const Plan& plan);
+// The deadline counts from `origin`.
+RecoveryTimes recovery_times(const ClusterPlan& plan, Nanos origin = {});
 
 }  // namespace assay

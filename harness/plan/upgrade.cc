@@ -184,7 +184,7 @@ Result<void> plan_upgrade(Plan& plan, const TargetInfo& info) {
   return plan.hosts.empty() ? Result<void>() : check_upload_names(plan);
 }
 
-std::vector<std::string> binaries_of(const Plan& plan) {
+std::vector<std::string> binaries_of(const ClusterPlan& plan) {
   if (plan.is_simulated()) return {own_program()};
   std::vector<std::string> paths = plan.target->binaries(plan.layout);
   for (const PlannedVariant& version : plan.upgrades)
@@ -192,7 +192,7 @@ std::vector<std::string> binaries_of(const Plan& plan) {
   return paths;
 }
 
-std::vector<std::string> uploads_of(const Plan& plan) {
+std::vector<std::string> uploads_of(const ClusterPlan& plan) {
   std::vector<std::string> paths = plan.target->installation().uploads();
   for (const PlannedVariant& version : plan.upgrades)
     add_new_paths(paths, version.target->installation().uploads());

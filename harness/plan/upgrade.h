@@ -12,7 +12,7 @@ namespace assay {
 Result<void> plan_upgrade(Plan& plan, const TargetInfo& info);
 
 // What Target::binaries and Target::uploads name, for both versions.
-std::vector<std::string> binaries_of(const Plan& plan);
-std::vector<std::string> uploads_of(const Plan& plan);
+std::vector<std::string> binaries_of(const ClusterPlan& plan);
+std::vector<std::string> uploads_of(const ClusterPlan& plan);
 
 }  // namespace assay

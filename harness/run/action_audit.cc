@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/formatting.h"
 #include "harness/plan/recovery.h"
 #include "nemesis/victims.h"
 
@@ -70,6 +71,14 @@ Nanos ActionAudit::patience_with(const Task& task) const {
   });
   const bool may_count = task.is_declared || (successes > 1 && (!task.succeeded || worked_there));
   return std::max(recovery_times(plan_).audit.timeout, may_count ? kBeyondUsualLeases : Nanos{});
+}
+
+std::string ActionAudit::activity() const {
+  if (tasks_.empty()) return "";
+  const Task& task = tasks_.front();
+  const Nanos left = std::min(task.began, loop_.now()) + patience_with(task) - loop_.now();
+  return fmt::format("calling {} again, for up to {} s more", task.kind,
+                     std::max<int64_t>(left / seconds(1), 1));
 }
 
 void ActionAudit::next() {

@@ -1,5 +1,5 @@
-// Runs each action of a run once more, to see that no fault has broken it for good. This comes
-// after all other checks, because an action may repair what they look for. On the Loop's thread.
+// Runs each action of a run once more, to see that no fault has broken it for good. This follows
+// the final reads, because an action may repair what they look for. On the Loop's thread.
 #pragma once
 
 #include <deque>
@@ -19,6 +19,8 @@ class ActionAudit {
   // Takes every call of the run, and returns it as the history should have it.
   ActionCall note(ActionCall call);
   void run(Cluster& cluster, std::function<void()> done);
+  bool has_called() const { return !calls_.empty() && calls_.back().in_audit; }
+  std::string activity() const;  // for the progress line; empty if none is being called
 
  private:
   // One action in one group.

@@ -85,10 +85,11 @@ class AuditWriter final : public Generator {
     ++failures_;
     in_doubt_ |= done.type == OpType::kInfo;
     due_ = context.now + kRetryPause;
+    if (done.key.text() != kLargestValueKey) return;
+    attempts_ += client_request(done, {}, {}).outcome != RequestOutcome::kRedirected;
+    timeouts_ += done.error && done.error->cls == Symbol("timeout");
     // That decides nothing, and more attempts would only overload the store.
-    if (done.key.text() == kLargestValueKey && done.error && done.error->cls == Symbol("timeout") &&
-        ++timeouts_ == kTimeoutsMax)
-      steps_.clear();
+    if (timeouts_ >= kTimeoutsMax && mostly_timed_out(timeouts_, attempts_)) steps_.clear();
   }
 
  private:
@@ -124,7 +125,7 @@ class AuditWriter final : public Generator {
   int64_t stored_ = 0;
   bool in_doubt_ = false;
   size_t failures_ = 0;
-  int timeouts_ = 0;
+  int attempts_ = 0, timeouts_ = 0;  // that failed, of the largest value
 };
 
 }  // namespace

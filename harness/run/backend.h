@@ -19,7 +19,8 @@ namespace assay {
 class Monitors {
  public:
   virtual ~Monitors() = default;
-  virtual void load_begins(NodeCluster* /*cluster*/) {}  // null if the run starts no nodes
+  // The cluster is null if the run starts no nodes.
+  virtual void load_begins(const Plan& /*segment*/, NodeCluster* /*cluster*/) {}
   virtual void load_ends() {}
   virtual void stop() {}  // nothing is recorded after it
 };
@@ -45,11 +46,13 @@ class Backend {
 };
 
 // The arguments must outlive the backend.
-std::unique_ptr<Backend> process_backend(Plan& plan, const RunFolder& folder, Console& console);
-std::unique_ptr<Backend> sim_backend(Plan& plan, const RunFolder& folder);
+std::unique_ptr<Backend> process_backend(ClusterPlan& plan, const RunFolder& folder,
+                                         Console& console);
+std::unique_ptr<Backend> sim_backend(ClusterPlan& plan, const RunFolder& folder);
 
 // The options that are the same on every backend.
-inline NodeClusterOptions cluster_options(const Plan& plan, NodeClusterOptions::Hooks hooks) {
+inline NodeClusterOptions cluster_options(const ClusterPlan& plan,
+                                          NodeClusterOptions::Hooks hooks) {
   NodeClusterOptions options{
       .hooks = std::move(hooks),
 

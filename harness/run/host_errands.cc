@@ -22,7 +22,7 @@ constexpr std::string_view kBegin = "assay-host:begin\n";  // a login or sudo ma
 
 constexpr const char* kPack = R"sh(echo assay-host:begin
 [ -x "$1" ] || { echo "$1 is gone"; exit 1; }
-{ "$1" --pack "$2" "$3" data "$4" | head -c "$5" && rm -rf "$2"; } 2>/dev/null
+{ "$1" --pack "$2" "$3" data "$4" | head -c "$5"; [ "$3" = all ] || rm -rf "$2"; } 2>/dev/null
 exit 0)sh";
 // Many stores preallocate their logs, whose zeros need no space here.
 constexpr const char* kUnpack =
@@ -85,8 +85,8 @@ std::string unpack(const Result<std::string>& archive, size_t limit, const std::
 }  // namespace
 }  // namespace host_errands
 
-void collect_from_hosts(const Plan& plan, const RunFolder& folder, const std::set<int>& nodes,
-                        bool with_data, Console& console) {
+void collect_from_hosts(const ClusterPlan& plan, const RunFolder& folder,
+                        const std::set<int>& nodes, bool with_data, Console& console) {
   const size_t limit = plan.spec.keep_data ? host_errands::kKeptMax : host_errands::kFetchedMax;
   std::vector<host_errands::Errand> errands;
   for (const int node : nodes) {
@@ -101,13 +101,23 @@ void collect_from_hosts(const Plan& plan, const RunFolder& folder, const std::se
   }
   const SignalFlag signals;
   run_errands(errands, host_errands::kFetchPatience, *signals.flag());
-  for (const host_errands::Errand& errand : errands) {
-    const std::string into = folder.node_path(errand.host.name);
-    const std::string trouble = host_errands::unpack(errand.output, limit, into);
+  // Data is removed only once its copy is known to be whole.
+  std::vector<host_errands::Errand> removals;
+  for (auto node = nodes.begin(); const host_errands::Errand& errand : errands) {
+    const std::string into = folder.node_path(errand.host.name),
+                      &there = plan.layout.nodes[*node++].folder;
+    std::string trouble = host_errands::unpack(errand.output, limit, into);
+    if (trouble.empty() && with_data)
+      removals.push_back(
+          {errand.host, (errand.host.sudo ? "sudo -n " : "") + shell_line({"rm", "-rf", there})});
     if (trouble.empty()) continue;
+    if (with_data)
+      trouble +=
+          fmt::format("; they stay in {} on {} until its next run", there, errand.host.address);
     std::ofstream(into + "/" + agent::kFetchLog, std::ios::app) << trouble << "\n";
     console.note(fmt::format("warning: the files of {} were {}", errand.host.name, trouble));
   }
+  run_errands(removals, host_errands::kFetchPatience, *signals.flag());
 }
 
 Result<void> wait_for_hosts(const TestSpec& spec, Nanos patience,

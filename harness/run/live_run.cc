@@ -1,50 +1,25 @@
 #include "harness/run/live_run.h"
 
-#include <algorithm>
-#include <set>
 #include <thread>
 
-#include "checkers/history/claims.h"
-#include "checkers/history/finding_kinds.h"
-#include "checkers/history/stalls.h"
-#include "checkers/history/unmatched_name.h"
 #include "checkers/history/vocabulary.h"
-#include "harness/fill/fill.h"
-#include "harness/plan/recovery.h"
-#include "harness/plan/workload_choice.h"
-#include "harness/run/action_audit.h"
-#include "harness/run/backend.h"
-#include "harness/run/fault_lanes.h"
-#include "harness/run/node_logs.h"
-#include "harness/run/observer.h"
-#include "harness/run/readiness.h"
-#include "harness/run/set_up.h"
+#include "harness/run/segment.h"
 #include "harness/run/soak.h"
-#include "harness/run/story.h"
-#include "harness/run/value_sizes.h"
-#include "results/code_coverage.h"
-#include "results/performance.h"
-#include "targets/adapters/exec/running_cluster.h"
-#include "targets/agent/code/function_name.h"
+#include "results/files.h"
 
 namespace assay {
 namespace {
 
-constexpr Nanos kStatusInterval = milliseconds(200);
-constexpr int64_t kChainLength = 1000;  // compared over all members at the end
 constexpr Nanos kWindUpMax =
     milliseconds(1500);                        // for nemesis operations under way at an interrupt
-constexpr Nanos kConvergenceMin = seconds(5);  // after the last operation
 constexpr Nanos kPartingMax = seconds(120);    // then the teardown hurries
 constexpr Nanos kSignalsAreOne = milliseconds(200);
 
-// A run only moves down this list, and may skip states. Each segment of a soak begins at its top.
+// A run only moves down this list, and may skip states. A soak returns to kTesting.
 enum class RunState : uint8_t {
   kStarting,  // until the cluster works
-  kFilling,
-  kLoading,     // clients and faults
-  kRecovering,  // heal, recovery and final reads
-  kSettling,    // no operation is left; the members converge
+  kTesting,
+  kBetweenSegments,
   kRestoring,
   kAborting,     // after a signal, a failure or the deadline; faults under way may finish
   kChecking,     // --leave-running: the history has ended, and is being checked
@@ -52,56 +27,31 @@ enum class RunState : uint8_t {
   kTearingDown,
 };
 
-std::string_view activity_of(RunState state) {
-  switch (state) {
-    case RunState::kStarting:
-      return "starting the cluster";
-    case RunState::kFilling:
-      return "filling the store";
-    case RunState::kRestoring:
-      return "restoring backups";
-    case RunState::kLoading:
-      return "load and faults";
-    case RunState::kRecovering:
-      return "recovery and final reads";
-    case RunState::kSettling:
-      return "waiting for the nodes to converge";
-    default:
-      return "stopping the cluster";
-  }
-}
-
 }  // namespace
 
 class LiveRun::Impl {
  public:
-  Impl(Plan& plan, const RunFolder& folder, Console& console)
-      : plan_(plan), folder_(folder), console_(console) {}
-  ~Impl() {
-    soak_.reset();
-    plan_.target->end();
-  }
+  explicit Impl(const LiveRun& run) : run_(run) {}
 
   Recorded record() {
-    if (auto opened = soak_ ? soak_->begin_segment(writer_) : writer_.open(folder_.history_path(), plan_.header()); !opened) {
+    if (auto opened = soak_ ? plan_next_segment() : cluster_.writer().open(folder_.history_path(), plan_.header()); !opened) {
       recorded_.failure = opened.error();
       return recorded_;
     }
-    watch_deadline();
+    loop_.at(plan_.spec.deadline, [this] { watch_deadline(); });
     loop_.post([this] { begin(); });
-    backend_->run([this] { signalled(); });
-    recorder_.close();
-    if (auto closed = writer_.close(); !closed && !recorded_.failure)
+    cluster_.backend().run([this] { signalled(); });
+
+    if (auto closed = cluster_.close_history(); !closed && !recorded_.failure)
       recorded_.failure = closed.error();
-    if (logs_) logs_->flush();
     recorded_.duration = loop_.now();
-    soak_.reset();
-    if (runner_) recorded_.counts = runner_->counts();
+    check_.reset();
+    take_counts();
     return recorded_;
   }
 
   bool is_left_running() const { return state_ == RunState::kChecking; }
-  const std::set<int>& closed_nodes() const { return closed_nodes_; }
+  const std::set<int>& closed_nodes() const { return cluster_.closed_nodes(); }
 
   Result<void> hold(std::function<void()> work) {
     std::thread worker([&] {
@@ -112,7 +62,7 @@ class LiveRun::Impl {
         first_signal_ ? tear_down() : move_to(RunState::kLeftRunning);
       });
     });
-    backend_->run([this] { signalled(); });
+    cluster_.backend().run([this] { signalled(); });
     worker.join();
     return recorded_.failure ? Result<void>(*recorded_.failure) : Result<void>();
   }
@@ -123,270 +73,122 @@ class LiveRun::Impl {
     state_ = next;
   }
   bool is_aborted() const { return state_ >= RunState::kAborting; }
-  bool has_failed() const { return is_aborted() || has_diverged_ || !crashed_.empty() || recorded_.proof; }
 
   // --- The way of a run that nothing disturbs
 
   void begin() {
     if (is_aborted()) return;
     show_progress();
-    if (plan_.in_process) {
-      observe({});
-      return fill();
-    }
-    if (!plan_.starts_nodes) {
-      if (auto attached = attach_to_cluster(plan_, folder_); !attached) return fail(attached.error());
-      return bring_up();
-    }
-    console_.detail("starting " + std::to_string(plan_.layout.nodes.size()) + " nodes");
-    backend_->make_cluster(hooks(), [this](Result<std::unique_ptr<NodeCluster>> cluster) {
-      if (!cluster) return fail(cluster.error());
-      cluster_ = std::move(*cluster);
-      logs_ = std::make_unique<NodeLogs>(folder_, plan_.layout.nodes);
-      bring_up();
-    });
+    cluster_.start([this](const Result<void>& ready) { ready ? test() : fail(ready.error()); });
   }
 
-  void observe(const Layout& layout) {
-    observer_ = std::make_unique<Observer>(loop_, recorder_, *plan_.target, layout);
+  void run_segment(const Plan& plan, const std::string& history, std::function<void()> done) {
+    take_counts();
+    segment_.reset();  // and with it its clients
+    segment_ = std::make_unique<Segment>(cluster_, plan, history, run_.tolerance_, console_);
+    segment_->run(std::move(done));
+    while (later_plans_.size() > 2) later_plans_.pop_front();
   }
 
-  void bring_up() {
-    observe(plan_.layout);
+  void take_counts() {
+    if (!segment_ || segment_->plan().kind == SegmentKind::kRestored) return;
+    recorded_.counts = segment_->counts();
+    recorded_.proof = segment_->proof();
+  }
+
+  void test() {
     if (is_aborted()) return;
-    start_cluster([this](const Result<void>& ready) { ready ? fill() : fail(ready.error()); });
-  }
-
-  void start_cluster(Callback<void> done) {
-    observer_->forget();
-    observer_->start(kStatusInterval);
-    await_readiness({loop_, plan_, folder_, *observer_, cluster_.get(), [this] { return is_aborted(); }, std::move(done)});
-  }
-
-  bool is_last_segment() const { return !soak_ || soak_->is_last(); }
-  Nanos history_time() const { return loop_.now() - recorder_.origin(); }
-
-  void fill() {
-    if (is_aborted()) return;
-    if (plan_.fill.keys == 0) return play();
-    state_ = RunState::kFilling;
-    if (!fill_) {
-      fill_ = std::make_unique<Fill>(Fill::Site{loop_, plan_, recorder_, *observer_, cluster_.get(),
-                                                [this](Callback<void> done) { start_cluster(std::move(done)); },
-                                                [this] {
-                                                  proven({"fill", {}, recorder_.lines() - 1, history_time()});
-                                                },
-                                                [this](Error error) { fail(std::move(error)); }});
-      recorder_.tap([this](const Op& line) { fill_->see(line); });
-    }
-    fill_->grow(soak_ ? soak_->fill_goal() : plan_.fill.keys, is_last_segment(), [this] { play(); });
-  }
-
-  void play() {
-    move_to(RunState::kLoading);
-    if (fill_ || soak_) {
-      plan_.origin = loop_.now();
-      watch_deadline();
-    }
-    action_audit_ = std::make_unique<ActionAudit>(loop_, plan_, [this] { return has_failed(); });
-    load_due_end_ = loop_.now() + plan_.spec.time_limit;
-    const auto load_is_over = [this] { return recorded_.proof || is_aborted() || is_cut_short_by_a_crash(); };
-    lanes_ = std::make_unique<FaultLanes>(loop_, plan_, cluster_.get(), *observer_, console_, load_is_over);
-    runner_ = std::make_unique<Runner>(
-        loop_, recorder_,
-        RunnerOptions{.clients = plan_.clients(), .lanes = lanes_->size(), .op_timeout = plan_.spec.op_timeout},
-        ports());
-    runner_->run(
-        run_story(plan_, {.workload = *plan_.load,
-                          .faults = lanes_->faults(),
-                          .cluster = cluster_.get(),
-                          .observer = observer_.get(),
-                          .on_phase = [this](std::string_view phase) { enter(phase); },
-                          .load_is_over = load_is_over,
-                          .before_final_reads =
-                              [this](const std::function<void()>& done) { fill_ ? fill_->await_hot_keys(done) : done(); },
-                          .on_warm =
-                              [this] {
-                                load_due_end_ = loop_.now() + plan_.spec.time_limit;
-                                recorder_.observe(Symbol(kWarmLine), Value::object({}));
-                              }}),
-        [this] { settle(); });
-  }
-
-  // Faults that a run still owes extend its load. With a node that has crashed and stays down, the
-  // verdict is settled, and each of them would only wait for an outage to end.
-  bool is_cut_short_by_a_crash() {
-    ended_by_crash_ |= plan_.pacing && !crashed_.empty() && loop_.now() >= load_due_end_;
-    return ended_by_crash_;
-  }
-
-  void enter(std::string_view phase) {
-    if (phase == "load") {
-      monitors_->load_begins(cluster_.get());
-    } else if (state_ == RunState::kLoading) {
-      monitors_->load_ends();
-      move_to(RunState::kRecovering);
-    }
-    if (cluster_ && phase != "load" && phase != "heal") cluster_->limit_restarts(recovery_times(plan_).audit.timeout);
-    observer_->note_phase(phase);
-    phase_began_ = loop_.now();
-    console_.detail(format_point(loop_.now()) + ": " + std::string(phase));
-  }
-
-  // The load ends here, as if its time were over.
-  void proven(const ProvenAnomaly& proof) {
-    if (!plan_.spec.fail_fast || state_ != RunState::kLoading || recorded_.proof) return;
-    recorded_.proof = proof;
-    observer_->note_proof(proof);
-    const std::string key(proof.key.text());
-    console_.note("fail-fast: the violation" + (key.empty() ? "" : " on " + key) + " at " +
-                  format_point(proof.time) + " is proven (" + proof.checker +
-                  "): stopping the workload at " + format_point(loop_.now()));
-    runner_->ask_again();
-  }
-
-  void settle() {
-    if (is_aborted()) return compare_chains(0);
-    move_to(RunState::kSettling);
-    const auto go_on = [this] { plan_.in_process ? compare_chains(0) : await_restarts(); };
-    fill_ ? fill_->sweep(go_on) : go_on();
-  }
-
-  // Or a node that exits for ever would pass.
-  void await_restarts() {
-    if (is_aborted()) return compare_chains(0);
-    if (!cluster_ || recorded_.proof || !cluster_->has_restarting_node()) return await_convergence();
-    loop_.at(loop_.now() + kStatusInterval, [this] { await_restarts(); });
-  }
-
-  void await_convergence() {
-    const bool has_leaders = plan_.target->claims().election_timeout_min > Nanos{};
-    if (!has_leaders && observer_->leader(main_group_) < 0) return compare_chains(kChainLength);
-    // Without terms or indexes, the checkers require no agreement that could be waited for.
-    if (const int leader = observer_->leader(main_group_); leader >= 0 && observer_->term(main_group_) < 0 &&
-                                                observer_->status(leader)["applied"].is_null())
-      return compare_chains(kChainLength);
-    // Traffic has stopped: the members come to one state, or the checkers will say that they did
-    // not.
-    observer_->watch([this, began = loop_.now(), audit = recovery_times(plan_).audit] {
-      Nanos limit = began + kConvergenceMin;
-      if (crashed_.empty() && !recorded_.proof)
-        limit = std::max(limit, audit.end(phase_began_, observer_->view().progress_by(loop_.now())));
-      if (!observer_->converged() && loop_.now() < limit && !is_aborted()) return false;
-      has_diverged_ = !observer_->converged();
-      compare_chains(is_aborted() ? 0 : kChainLength);
-      return true;
-    });
-  }
-
-  void compare_chains(int64_t length) {
-    if (state_ == RunState::kTearingDown) return;
-    observer_->record_chains(length,
-                             [this] { cluster_ ? action_audit_->run(*cluster_, [this] { end_segment(); }) : end_segment(); });
+    state_ = RunState::kTesting;
+    run_segment(soak_ ? later_plans_.back() : plan_, folder_.history_path(), [this] { end_segment(); });
   }
 
   void end_segment() {
     if (is_aborted()) return finish();
-    if (soak_ && soak_->awaits_hosts()) return loop_.at(loop_.now() + kStatusInterval, [this] { end_segment(); });
-    if (!is_last_segment()) return check_segment();
-    if (!fill_ || has_failed()) return finish();
+    state_ = RunState::kBetweenSegments;
+    if (soak_ && soak_->awaits_hosts(loop_.now())) return loop_.at(loop_.now() + kStatusInterval, [this] { end_segment(); });
+    if (soak_ && !soak_->is_last()) return check_segment();
+    if (cluster_.fill() == nullptr || segment_->has_failed()) return finish();
     move_to(RunState::kRestoring);
-    fill_->restore([this] { finish(); });
-  }
-
-  // What the nodes do meanwhile goes into the next history, or else behind the end of this one.
-  void check_segment() {
-    observer_->note_phase("end");
-    recorder_.flush();
-    recorder_.hold();
-    soak_->check_segment([this](const Result<bool>& goes_on) {
-      if (is_aborted()) return;
-      if (!goes_on) return fail(goes_on.error());
-      if (*goes_on) return next_segment();
-      recorder_.observe(Symbol(kSoakStopLine), Value::object({}));
-      record_held_lines();
-      finish();
-    });
-  }
-
-  void record_held_lines() {
-    for (const Op& line : recorder_.release()) recorder_.observe(line.f, line.value, line.time);
-  }
-
-  void next_segment() {
-    if (auto begun = soak_->begin_segment(writer_); !begun) return fail(begun.error());
-    recorder_.restart(soak_->origin());
-    record_held_lines();
-    observer_->forget();
-    has_diverged_ = false;
-    state_ = RunState::kFilling;
-    if (cluster_) {
-      cluster_->resume_faults();
-      logs_ = std::make_unique<NodeLogs>(folder_, plan_.layout.nodes);
-    }
-    loop_.at(loop_.now() + kStatusInterval * 3, [this] { fill(); });  // for the first samples
-  }
-
-  void acted(const ActionCall& ended) {
-    ActionCall call = action_audit_->note(ended);
-    if (const auto spare = fill_ ? fill_->note(call) : call; spare && spare->backup > 0)
-      cluster_->discard_backup(*spare, [](const Result<void>&) {});
-    call.begin -= recorder_.origin();
-    recorder_.observe(Symbol(kActionLine), action_call_to_value(call));
-    if (call.is_done()) observer_->sample_now();  // it may have moved the leader, at which the next one aims
+    cluster_.fill()->restore({[this](Callback<void> done) { cluster_.start_daemons(std::move(done)); },
+                              [this](Callback<Verdict> done) { audit_restored(std::move(done)); }},
+                             [this](const Result<void>& restored) { restored ? finish() : fail(restored.error()); });
   }
 
   void finish() {
-    if (!plan_.spec.leave_running || !cluster_ || is_aborted()) return tear_down();
-    end_history();
+    if (!plan_.spec.leave_running || !cluster_.nodes() || is_aborted()) return tear_down();
+    cluster_.end_history(why_not_whole());
     move_to(RunState::kChecking);
-    backend_->stop();
+    cluster_.backend().stop();
   }
 
-  // Whoever judges the history later must know whether it is whole.
-  void end_history() {
-    monitors_->stop();
-    if (!observer_) return;
-    observer_->note_phase("end",
-                          recorded_.failure ? "the harness failed: " + recorded_.failure->message
-                          : recorded_.interrupted   ? "the run was interrupted"
-                          : recorded_.past_deadline ? "the run exceeded its deadline of " +
-                                                          format_duration(plan_.spec.deadline)
-                                                    : "");
-    observer_->stop();
+  // Whoever judges the history later must know.
+  std::string why_not_whole() const {
+    if (recorded_.failure) return "the harness failed: " + recorded_.failure->message;
+    if (recorded_.interrupted) return "the run was interrupted";
+    return recorded_.past_deadline ? "the run exceeded its deadline of " + format_duration(plan_.spec.deadline) : "";
   }
 
   void tear_down() {
     if (state_ == RunState::kTearingDown) return;
-    if (state_ < RunState::kChecking) end_history();
+    if (state_ < RunState::kChecking) cluster_.end_history(why_not_whole());
     move_to(RunState::kTearingDown);
-    if (!cluster_) return backend_->stop();
     loop_.at(loop_.now() + kPartingMax, [this] { *hurry_ = true; });
-    cluster_->close(hurry_, [this] {
-      note_sources();
-      save_coverage();
-      if (auto saved = backend_->save_results(); !saved) fail(saved.error());
-      backend_->stop();
+    cluster_.close(hurry_, [this] { cluster_.backend().stop(); });
+  }
+
+  // --- A soak
+
+  Result<void> plan_next_segment() {
+    auto plan = soak_->begin_segment(cluster_.writer(), loop_.now());
+    if (!plan) return plan.error();
+    later_plans_.push_back(std::move(*plan));
+    return {};
+  }
+
+  // What the nodes do meanwhile goes into the next history, or else behind the end of this one.
+  void check_segment() {
+    cluster_.observer()->note_phase("end");
+    recorder_.flush();
+    recorder_.hold();
+    check_->begin(folder_.history_path(), {.program = plan_.workload_program()}, [this](const Result<Checked>& checked) {
+      if (is_aborted()) return;
+      if (!checked) return fail(environment_error(checked.error().message));
+      if (soak_->goes_on(*checked, segment_->left_cluster_sound())) return next_segment();
+      recorder_.observe(Symbol(kSoakStopLine), Value::object({}));
+      cluster_.record_held_lines();
+      finish();
     });
   }
 
-  void note_sources() {
-    if (!assertions_.empty())
-      recorder_.observe(Symbol(kAssertionsLine), Value::object({{Symbol("count"), std::ssize(assertions_)}}));
-    if (!code_files_ || code_files_->empty()) return;
-    for (const Claims claims = plan_.target->claims(); const std::string& path : claims.code) {
-      const std::string pattern = path.substr(path.rfind('/') + 1);
-      if (std::ranges::none_of(*code_files_, [&](const std::string& file) { return agent::matches_any(pattern, file); }))
-        observer_->note_unchecked({FactKind::kSource, unmatched_name("claims.code", pattern, "file that a node started with",
-                                                                    {code_files_->begin(), code_files_->end()})});
-    }
+  void next_segment() {
+    if (auto planned = plan_next_segment(); !planned) return fail(planned.error());
+    cluster_.begin_history(later_plans_.back().origin);
+    loop_.at(loop_.now() + kStatusInterval * 3, [this] { test(); });  // for the first samples
   }
 
-  void save_coverage() {
-    if (coverage_.empty()) return;
-    const auto written = write_code_coverage(folder_.path(), coverage_);
-    console_.note(written ? fmt::format("code coverage: {} ({}/{})", coverage_summary(count_functions(coverage_)), folder_.path(), kCodeCoveragePage)
-                          : "no code coverage: " + written.error().message);
+  // --- A restored cluster, whose terms and revisions would contradict the run's history
+
+  std::string restored_history() const { return folder_.file(fmt::format("restore-{}/history.jsonl", restores_)); }
+
+  void audit_restored(Callback<Verdict> done) {
+    auto plan = plan_restored_segment(plan_, ++restores_, plan_.has_strict_deadline ? origin_of_deadline() : loop_.now());
+    Result<void> opened = plan ? make_folders(folder_.file(fmt::format("restore-{}", restores_))) : plan.error();
+    if (opened) opened = restored_writer_.open(restored_history(), plan->header());
+    if (!opened) return done(opened.error());
+    recorder_.divert(restored_writer_);
+    audited_ = std::move(done);
+    run_segment(later_plans_.emplace_back(std::move(*plan)), restored_history(), [this] { end_restored(); });
+  }
+
+  // Also if it was cut short, because what it has proven stays. Its history is small.
+  void end_restored() {
+    if (!audited_) return;
+    cluster_.observer()->note_phase("end", is_aborted() && why_not_whole().empty() ? "it was given up" : why_not_whole());
+    recorder_.resume();
+    const Callback<Verdict> done = std::exchange(audited_, nullptr);
+    if (auto closed = restored_writer_.close(); !closed) return done(closed.error());
+    const auto checked = check_file(restored_history(), {.program = plan_.workload_program()}, {.jobs = 1});
+    checked ? done(checked->verdict) : done(environment_error(checked.error().message));
   }
 
   // --- What disturbs it
@@ -404,30 +206,26 @@ class LiveRun::Impl {
     abort();
   }
 
-  void note_connection(int node, ConnectionChange change) {
-    const std::string& name = plan_.layout.nodes[node].name;
-    if (change.state == ConnectionState::kLost && !recorded_.failure) recorded_.lost_host = name;
-    if (state_ == RunState::kStarting || is_aborted()) return;
-    if (change.state != ConnectionState::kSilent)
-      recorder_.observe(f::host, Value::object({{Symbol("stall"), change.silence.count}, {Symbol("silent"), name}}));
-    if (soak_) soak_->note_connection(name, change);
-    if (soak_ && state_ == RunState::kRestoring && change.state == ConnectionState::kSilent) {
-      fill_->stop();
-      recorder_.release();
-      observer_->note_unchecked({FactKind::kCopy, "a restore was given up, because the host of " + name + " did not answer"});
-      tear_down();
-    }
+  void note_connection(const std::string& node, ConnectionChange change) {
+    if (change.state == ConnectionState::kLost && !recorded_.failure) recorded_.lost_host = node;
+    if (!soak_ || state_ == RunState::kStarting || is_aborted()) return;
+    soak_->note_connection(node, change, loop_.now());
+    if (state_ != RunState::kRestoring || change.state != ConnectionState::kSilent) return;
+    stop_work();
+    cluster_.observer()->note_unchecked({FactKind::kCopy, "a restore was given up, because the host of " + node + " did not answer"});
+    tear_down();
   }
 
+  Nanos origin_of_deadline() const { return (segment_ ? segment_->deadline() : plan_.spec.deadline) - plan_.spec.deadline; }
+
+  // A restore's commands have their own limits.
   void watch_deadline() {
-    loop_.at(plan_.origin + plan_.spec.deadline, [this, origin = plan_.origin] {
-      if (origin == plan_.origin) past_deadline();
-    });
-  }
-
-  void past_deadline() {
+    const bool rests = state_ == RunState::kBetweenSegments ||
+                       (state_ == RunState::kRestoring && !audited_ && !plan_.has_strict_deadline);
+    if (const Nanos left = origin_of_deadline() + plan_.spec.deadline - loop_.now(); rests || left > Nanos{})
+      return loop_.at(loop_.now() + std::max(left, kStatusInterval), [this] { watch_deadline(); });
     *hurry_ |= state_ == RunState::kTearingDown;
-    if (state_ >= RunState::kSettling || state_ == RunState::kFilling) return;
+    if (is_aborted()) return;
     recorded_.past_deadline = true;
     console_.note("deadline exceeded: healing faults and saving the history");
     abort();
@@ -442,174 +240,95 @@ class LiveRun::Impl {
   }
 
   void abort() {
-    if (state_ == RunState::kAborting) return;
-    if (fill_) fill_->stop();
-    if (state_ == RunState::kRestoring) recorder_.release();  // those lines are of another cluster
-    record_held_lines();
-    if (state_ < RunState::kLoading || state_ >= RunState::kRestoring) return tear_down();
-    move_to(RunState::kAborting);
-    runner_->stop();  // settle() follows
-    loop_.at(loop_.now() + kWindUpMax, [this] { tear_down(); });
+    if (is_aborted()) return state_ == RunState::kAborting ? void() : tear_down();
+    const bool has_faults = state_ == RunState::kTesting && segment_->has_begun_load();
+    stop_work();
+    has_faults ? loop_.at(loop_.now() + kWindUpMax, [this] { tear_down(); }) : tear_down();
   }
 
-  // --- How the runner reaches the world, and the world us
-
-  Runner::Ports ports() {
-    return {
-        .open_client =
-            [this](Worker w, auto done) {
-              plan_.target->open_client(
-                  loop_, node_of(w),
-                  [prefix = plan_.key_prefix(), opened = with_value_sizes(value_sizes_, for_workload(plan_, std::move(done)))](
-                      Result<std::unique_ptr<Client>> client) {
-                    if (client && !prefix.empty()) *client = exec::with_key_prefix(std::move(*client), prefix);
-                    opened(std::move(client));
-                  });
-            },
-        .node_of = [this](Worker w) { return Symbol(node_of(w).name); },
-        .nemesis = [this](Worker w, const Op& op, auto done) { lanes_->invoke(w - plan_.clients(), op, std::move(done)); },
-    };
+  void stop_work() {
+    const RunState was = std::exchange(state_, RunState::kAborting);
+    if (segment_) segment_->cut_short();
+    if (cluster_.fill() != nullptr) cluster_.fill()->stop();
+    end_restored();
+    if (was == RunState::kRestoring) recorder_.release();  // those lines are of another cluster
+    cluster_.record_held_lines();
   }
 
-  const NodeInfo& node_of(Worker worker) const {
-    return plan_.layout.nodes[plan_.node_of(worker)];
-  }
-
-  NodeClusterOptions::Hooks hooks() {
-    return {
-        .started =
-            [this](int node) {
-              crashed_.erase(node);
-              observer_->note_start(node);
-            },
-        .exited =
-            [this](int node, int code, int signal, bool expected, std::string_view allowed_by) {
-              observer_->note_exit(node, code, signal, expected, allowed_by);
-              if (!expected) crashed_.insert(node);
-              if (!expected) proven({"node-exits", {}, recorder_.lines() - 1, history_time()});
-            },
-        .exited_as_planned = [this](int node,
-                                    int code) { observer_->note_planned_exit(node, code); },
-        .logged =
-            [this](int node, std::string_view line) {
-              logs_->write(node, history_time(), line);
-              observer_->note_log(node, line);
-            },
-        .diagnosed =
-            [this](int node, const std::string& text) {
-              NodeLogs::keep_diagnosis(folder_, plan_.layout.nodes[node], text);
-            },
-        .command_failed =
-            [this](int node, const std::string& output) {
-              NodeLogs::keep_failed_command(folder_, plan_.layout.nodes[node], history_time(),
-                                            output);
-            },
-        .leader =
-            [this, elects = plan_.target->claims().failover](int group) {
-              return elects ? observer_->leader(group) : observer_->topology()[group].first;
-            },
-        .candidate = [this](int group) { return observer_->candidate(group); },
-        .term = [this](int group) { return observer_->term(group); },
-        .votes =
-            [this](int node) {
-              return observer_->view().votes(observer_->topology().nodes()[node]);
-            },
-        .reports_voters = [this](int node) { return observer_->status(node)["voters"].is_array(); },
-        .listed = [this](int node,
-                         const std::set<int>& voters) { observer_->note_voters(node, voters); },
-        .unlisted =
-            [this](int node, const Error& why) {
-              console_.note(fmt::format("cannot list the members on {}, so all count as voters until that works: {}",
-                                        plan_.layout.nodes[node].name, why.message));
-            },
-        .clocked = [this](int node, Nanos offset) { observer_->note_clock(node, offset); },
-        .stalled =
-            [this](int node, const ThreadStall& stall) {
-              logs_->write(node, history_time(), stall_line(stall));
-              observer_->note_stall(node, stall);
-            },
-        .assertion_failed =
-            [this](int node, const FailedAssertion& failed) {
-              logs_->write(node, history_time(), failed.headline + " " + failed.details);
-              observer_->note_failed_assertion(node, failed.headline);
-            },
-        .assertion_seen = [this](const std::string& message) { assertions_.insert(message); },
-        .acted = [this](const ActionCall& call) { acted(call); },
-        .source_unread =
-            [this](int node, const std::string& why) {
-              observer_->note_unchecked({FactKind::kSource, plan_.layout.nodes[node].name + ": " + why});
-            },
-        .ran_code =
-            [this](const Result<std::set<std::string>>& files) {
-              if (!files) code_files_.reset();
-              if (files && code_files_) code_files_->insert(files->begin(), files->end());
-            },
-        .covered =
-            [this](int node, const Result<CodeCoverage>& more) {
-              if (more) return add_coverage(coverage_, *more);
-              console_.note(fmt::format("no code coverage of {}: {}", plan_.layout.nodes[node].name, more.error().message));
-            },
-        .lost = [this](Error error) { fail(std::move(error)); },
-        .connection = [this](int node, ConnectionChange change) { note_connection(node, change); },
-        .closed = [this](int node) { closed_nodes_.insert(node); },
-    };
+  std::string activity() const {
+    if (is_aborted()) return "stopping the cluster";
+    if (state_ == RunState::kRestoring) return audited_ ? "restored cluster: " + segment_->activity() : "restoring a backup";
+    return segment_ ? segment_->activity() : "starting the cluster";
   }
 
   void show_progress() {
     if (state_ == RunState::kChecking || state_ == RunState::kLeftRunning) return;
-    std::string line = format_point(loop_.now()) + "  " + std::string(activity_of(state_));
-    if (state_ == RunState::kFilling && fill_) line += fmt::format("  {} keys", fill_->keys());
-    if (runner_) {
-      const RunnerCounts& counts = runner_->counts();
+    std::string line = format_point(loop_.now()) + "  " + activity();
+    if (segment_ && segment_->has_begun_load()) {
+      const RunnerCounts counts = segment_->counts();
       line += "  ok " + std::to_string(counts.ok) + "  fail " + std::to_string(counts.fail) + "  info " +
               std::to_string(counts.info);
       const char* before = "  leader ";
-      for (const Symbol leader : observer_->view().leaders_at(kNever))
+      for (const Symbol leader : cluster_.observer()->view().leaders_at(kNever))
         if (!leader.empty()) line.append(std::exchange(before, " ")).append(leader.text());
     }
     console_.progress(line);
     loop_.at(loop_.now() + seconds(plan_.is_simulated() ? 30 : 1), [this] { show_progress(); });
   }
 
-  Plan& plan_;
-  const RunFolder& folder_;
-  Console& console_;
-  const int main_group_ = plan_.layout.topology().main_group();
-  const std::shared_ptr<ValueSizes> value_sizes_ = plan_value_sizes(plan_);
-  const std::unique_ptr<Backend> backend_ =
-      plan_.is_simulated() ? sim_backend(plan_, folder_) : process_backend(plan_, folder_, console_);
-  Loop& loop_ = backend_->loop();
-  HistoryWriter writer_;
-  Recorder recorder_{loop_, writer_, [this](const Error& error) { fail(error); }, backend_->flush_delay()};
-  std::unique_ptr<Observer> observer_;
-  std::unique_ptr<NodeLogs> logs_;
-  std::unique_ptr<NodeCluster> cluster_;
-  std::unique_ptr<FaultLanes> lanes_;
-  std::unique_ptr<Runner> runner_;
-  std::unique_ptr<Fill> fill_;
-  std::unique_ptr<Soak> soak_ = plan_.spec.soak ? std::make_unique<Soak>(loop_, plan_, folder_, console_) : nullptr;
-  const std::unique_ptr<Monitors> monitors_ =  // its threads post to the loop
-      backend_->monitor(recorder_, [this](const ProvenAnomaly& proof) { proven(proof); });
+  const LiveRun& run_;
+  Plan& plan_ = run_.plan_;
+  const RunFolder& folder_ = run_.folder_;
+  Console& console_ = run_.console_;
+  Soak* const soak_ = run_.soak_.get();
+  std::deque<Plan> later_plans_;  // of a soak's or a restore's segments; late answers may need the one before
+  HistoryWriter restored_writer_;
+  LiveCluster cluster_{plan_, plan_value_sizes(plan_), folder_, console_,
+                       {.failed = [this](Error error) { fail(std::move(error)); },
+                        .proven = [this](const ProvenAnomaly& proof) { if (segment_) segment_->proven(proof); },
+                        .acted = [this](const ActionCall& call) { segment_->acted(call); },
+                        .connection = [this](const std::string& node, ConnectionChange change) { note_connection(node, change); },
+                        .is_abandoned = [this] { return is_aborted(); }}};
+  Loop& loop_ = cluster_.loop();
+  Recorder& recorder_ = cluster_.recorder();
+  std::unique_ptr<Segment> segment_;
+  std::optional<InterimCheck> check_{std::in_place, loop_, plan_.is_simulated()};
+  Callback<Verdict> audited_;  // while a restored cluster's segment runs
+  int restores_ = 0;
+
   Recorded recorded_;
-  CodeCoverage coverage_;
-  std::set<std::string> assertions_;
-  std::optional<std::set<std::string>> code_files_{std::in_place};  // none: not all are known
-  bool has_diverged_ = false;
-  std::unique_ptr<ActionAudit> action_audit_;
   RunState state_ = RunState::kStarting;
-  Nanos load_due_end_ = kNever;
-  Nanos phase_began_;
-  std::set<int> crashed_;  // nodes that have exited unexpectedly, and were not started since
-  std::set<int> closed_nodes_;
-  bool ended_by_crash_ = false;
   std::optional<Nanos> first_signal_;
   const std::shared_ptr<bool> hurry_ = std::make_shared<bool>(false);
 };
 
-LiveRun::LiveRun(Plan& plan, const RunFolder& folder, Console& console)
-    : impl_(std::make_unique<Impl>(plan, folder, console)) {}
+LiveRun::LiveRun(Plan& plan, const RunFolder& folder, Console& console, Tolerance tolerance)
+    : plan_(plan),
+      folder_(folder),
+      console_(console),
+      tolerance_(std::move(tolerance)),
+      soak_(plan.spec.soak ? std::make_unique<Soak>(plan, folder, tolerance_, console) : nullptr),
+      impl_(std::make_unique<Impl>(*this)) {}
 LiveRun::~LiveRun() = default;
-Recorded LiveRun::record() { return impl_->record(); }
+
+Recorded LiveRun::record() {
+  for (Nanos before;;) {
+    Recorded recorded = impl_->record();
+    const bool goes_on = soak_ && !is_left_running() && soak_->outlives(recorded);
+    before = recorded.duration += before;
+    if (!goes_on) return recorded;
+    auto next = make_plan(plan_.spec);
+    if (!next) {
+      recorded.failure = next.error();
+      return recorded;
+    }
+    impl_.reset();
+    next->number = plan_.number + 1;
+    plan_ = std::move(*next);
+    impl_ = std::make_unique<Impl>(*this);
+  }
+}
+
 bool LiveRun::is_left_running() const { return impl_->is_left_running(); }
 const std::set<int>& LiveRun::closed_nodes() const { return impl_->closed_nodes(); }
 Result<void> LiveRun::hold(std::function<void()> work) { return impl_->hold(std::move(work)); }

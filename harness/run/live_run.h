@@ -1,5 +1,5 @@
-// LiveRun: one run on any backend: brings the target up, runs the story, observes, and
-// takes everything down again, whatever happens. What it leaves is the history in the run folder.
+// LiveRun: one run on any backend: brings a cluster up, runs its segments, and takes everything
+// down again, whatever happens. What it leaves is the history in the run folder.
 #pragma once
 
 #include <functional>
@@ -10,6 +10,7 @@
 #include "harness/console.h"
 #include "harness/plan/plan.h"
 #include "harness/run/follower.h"
+#include "harness/run/interim_check.h"
 #include "harness/run/runner.h"
 #include "results/store.h"
 
@@ -26,10 +27,12 @@ struct Recorded {
   std::string lost_host;  // the node whose connection caused the failure, if any
 };
 
+class Soak;
+
 class LiveRun {
  public:
-  // All must outlive the run.
-  LiveRun(Plan& plan, const RunFolder& folder, Console& console);
+  // The references must outlive the run. Afterwards the plan is that of its last cluster.
+  LiveRun(Plan& plan, const RunFolder& folder, Console& console, Tolerance tolerance = {});
   ~LiveRun();
 
   // The whole run, up to the end of its history. Blocks. Afterwards everything is stopped and
@@ -45,7 +48,13 @@ class LiveRun {
 
  private:
   class Impl;
-  std::unique_ptr<Impl> impl_;
+
+  Plan& plan_;
+  const RunFolder& folder_;
+  Console& console_;
+  const Tolerance tolerance_;
+  const std::unique_ptr<Soak> soak_;  // null in a plain run
+  std::unique_ptr<Impl> impl_;        // the life of one cluster
 };
 
 }  // namespace assay

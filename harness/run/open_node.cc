@@ -12,7 +12,7 @@ constexpr const char* kData = "data";
 // A soak has much to lose. TCP retransmits ever more slowly, so this bridges about half as long.
 constexpr Nanos kSoakGrace = seconds(120);
 
-void open_here(RealLoop& loop, const Plan& plan, const RunFolder& folder, const NodeInfo& node,
+void open_here(RealLoop& loop, const ClusterPlan& plan, const RunFolder& folder, const NodeInfo& node,
                Node::Done<RemoteNode> done) {
   LocalNodeOptions options;
   options.index = node.index;
@@ -30,7 +30,7 @@ void open_here(RealLoop& loop, const Plan& plan, const RunFolder& folder, const 
 }
 
 // The agent, and those programs of the target that are ours to bring.
-std::vector<std::string> programs_of(const Plan& plan) {
+std::vector<std::string> programs_of(const ClusterPlan& plan) {
   const std::string& ours = plan.layout.bin_dir;
   std::vector<std::string> programs{ours + "/assay-agent"};
   for (const std::string& path : uploads_of(plan)) programs.push_back(path);
@@ -40,10 +40,11 @@ std::vector<std::string> programs_of(const Plan& plan) {
   return programs;
 }
 
-void open_there(RealLoop& loop, const Plan& plan, const RunFolder& folder, const NodeInfo& node,
+void open_there(RealLoop& loop, const ClusterPlan& plan, const RunFolder& folder, const NodeInfo& node,
                 const NodeClusterOptions::Hooks& hooks, Node::Done<RemoteNode> done) {
   RemoteNodeOptions options{.host = plan.hosts[node.index % plan.hosts.size()],
-                            .run_id = run_id_of(folder),
+                            // The folders of an earlier cluster may still be there.
+                            .run_id = run_id_of(folder) + (plan.number > 1 ? "-" + std::to_string(plan.number) : ""),
                             .programs = programs_of(plan),
                             .agent_log = folder.node_path(node.name) + "/agent.log",
                             .is_guest = node.index >= std::ssize(plan.hosts),
@@ -68,7 +69,7 @@ void open_there(RealLoop& loop, const Plan& plan, const RunFolder& folder, const
 
 }  // namespace
 
-void open_node(RealLoop& loop, const Plan& plan, const RunFolder& folder, int index, const NodeClusterOptions::Hooks& hooks,
+void open_node(RealLoop& loop, const ClusterPlan& plan, const RunFolder& folder, int index, const NodeClusterOptions::Hooks& hooks,
                Node::Done<RemoteNode> done) {
   const NodeInfo& node = plan.layout.nodes[index];
   if (plan.hosts.empty()) return open_here(loop, plan, folder, node, std::move(done));

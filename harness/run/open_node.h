@@ -12,7 +12,7 @@ class RealLoop;
 
 // The node of that index, with its folder made; `data` in it is the daemon's. No daemon is started.
 // bin_dir is empty where it is that of the layout.
-void open_node(RealLoop& loop, const Plan& plan, const RunFolder& folder, int index, const NodeClusterOptions::Hooks& hooks,
+void open_node(RealLoop& loop, const ClusterPlan& plan, const RunFolder& folder, int index, const NodeClusterOptions::Hooks& hooks,
                Node::Done<RemoteNode> done);
 
 }  // namespace assay

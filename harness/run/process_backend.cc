@@ -12,27 +12,26 @@ namespace {
 
 class ProcessMonitors final : public Monitors {
  public:
-  ProcessMonitors(Loop& loop, Recorder& recorder, const Plan& plan, const RunFolder& folder,
-                  Console& console, Backend::OnProof on_proof)
+  ProcessMonitors(Loop& loop, Recorder& recorder, const RunFolder& folder, Console& console,
+                  Backend::OnProof on_proof)
       : loop_(loop),
         recorder_(recorder),
-        plan_(plan),
         console_(console),
         on_proof_(std::move(on_proof)),
         host_(loop, recorder, folder.path()) {}
 
-  void load_begins(NodeCluster* cluster) override {
+  void load_begins(const Plan& plan, NodeCluster* cluster) override {
     std::vector<int> agents;
-    if (cluster != nullptr && plan_.hosts.empty())
-      for (const NodeInfo& node : plan_.layout.nodes)
+    if (cluster != nullptr && plan.hosts.empty())
+      for (const NodeInfo& node : plan.layout.nodes)
         agents.push_back(cluster->node(node.index).agent_pid());
-    if (plan_.segment <= 1) host_.start(std::move(agents));
-    usage_ = std::make_unique<UsageMonitor>(loop_, recorder_, plan_, cluster);
-    if (!plan_.spec.fail_fast) return;
-    auto header = parse_header(*parse_value(header_line(plan_.header())));
+    if (!usage_) host_.start(std::move(agents));
+    usage_ = std::make_unique<UsageMonitor>(loop_, recorder_, plan, cluster);
+    if (!plan.spec.fail_fast) return;
+    auto header = parse_header(*parse_value(header_line(plan.header())));
     ASSAY_CHECK(header.ok(), "invalid history header: %s", header.error().message.c_str());
     FailFastOptions options;
-    if (const WorkloadProgram* program = plan_.workload_program())
+    if (const WorkloadProgram* program = plan.workload_program())
       options.follower.program = program->another();
     fail_fast_ = std::make_unique<FailFast>(std::move(*header), loop_, on_proof_, options);
     recorder_.follow([this](const Op& line) { fail_fast_->take(line); });
@@ -60,7 +59,6 @@ class ProcessMonitors final : public Monitors {
 
   Loop& loop_;
   Recorder& recorder_;
-  const Plan& plan_;
   Console& console_;
   const Backend::OnProof on_proof_;
   HostMonitor host_;
@@ -70,7 +68,7 @@ class ProcessMonitors final : public Monitors {
 
 class ProcessBackend final : public Backend {
  public:
-  ProcessBackend(Plan& plan, const RunFolder& folder, Console& console)
+  ProcessBackend(ClusterPlan& plan, const RunFolder& folder, Console& console)
       : plan_(plan), folder_(folder), console_(console) {
     loop_.on_signal([this](int) { on_signal_(); });
   }
@@ -83,7 +81,7 @@ class ProcessBackend final : public Backend {
   void stop() override { loop_.stop(); }
 
   std::unique_ptr<Monitors> monitor(Recorder& recorder, OnProof on_proof) override {
-    return std::make_unique<ProcessMonitors>(loop_, recorder, plan_, folder_, console_,
+    return std::make_unique<ProcessMonitors>(loop_, recorder, folder_, console_,
                                              std::move(on_proof));
   }
   void make_cluster(NodeClusterOptions::Hooks hooks,
@@ -92,7 +90,7 @@ class ProcessBackend final : public Backend {
   }
 
  private:
-  Plan& plan_;
+  ClusterPlan& plan_;
   const RunFolder& folder_;
   Console& console_;
   RealLoop loop_;
@@ -101,7 +99,8 @@ class ProcessBackend final : public Backend {
 
 }  // namespace
 
-std::unique_ptr<Backend> process_backend(Plan& plan, const RunFolder& folder, Console& console) {
+std::unique_ptr<Backend> process_backend(ClusterPlan& plan, const RunFolder& folder,
+                                         Console& console) {
   return std::make_unique<ProcessBackend>(plan, folder, console);
 }
 

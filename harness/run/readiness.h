@@ -12,7 +12,7 @@ namespace assay {
 
 struct Readiness {
   Loop& loop;
-  const Plan& plan;
+  const ClusterPlan& plan;
   const RunFolder& folder;
   Observer& observer;              // already started
   NodeCluster* cluster = nullptr;  // null if the run starts no nodes

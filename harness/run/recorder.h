@@ -24,30 +24,38 @@ class Recorder {
   // An observation: process observer, type info.
   void observe(Symbol f, Value value, Nanos time = kNever);  // by default now
   // Keeps observations out of the history, until release() returns them with the loop's times.
-  void hold() { held_.emplace(); }
+  void hold() { to_.held.emplace(); }
   std::vector<Op> release();
   // The writer has a new file, whose times count from `origin`.
   void restart(Nanos origin);
+  // Until resume(), lines go to another history with the same times, and none is held.
+  void divert(HistoryWriter& other);
+  void resume();
   Nanos origin() const { return origin_; }
   void tap(std::function<void(const Op&)> fn) { tap_ = std::move(fn); }  // a second follower
   // Calls fn with every line, as it is recorded. fn must not record.
   void follow(std::function<void(const Op&)> fn) { follow_ = std::move(fn); }
   void flush();
   void close() { closed_ = true; }  // later lines are ignored
-  int64_t lines() const { return next_index_; }
+  int64_t lines() const { return to_.next_index; }
 
  private:
+  struct Destination {
+    HistoryWriter* writer = nullptr;
+    int64_t next_index = 0;
+    Nanos last = {};
+    std::optional<std::vector<Op>> held = {};
+  };
+
   void write(Op& line, Nanos time);
   void flush_soon();
 
   Loop& loop_;
-  HistoryWriter& writer_;
+  Destination to_, resumed_;
   std::function<void(Error)> on_error_;
   std::function<void(const Op&)> follow_, tap_;
   Nanos flush_delay_;
-  int64_t next_index_ = 0;
-  Nanos origin_, last_;
-  std::optional<std::vector<Op>> held_;
+  Nanos origin_;
   bool flush_pending_ = false;
   bool failed_ = false;
   bool closed_ = false;

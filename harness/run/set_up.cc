@@ -76,7 +76,7 @@ Result<int> free_ports(int count, std::optional<int> wanted) {
 }
 
 // Addresses and ports; of nodes here their folders as well.
-Result<void> lay_out(Plan& plan, const RunFolder& folder) {
+Result<void> lay_out(ClusterPlan& plan, const RunFolder& folder) {
   const bool remote = !plan.hosts.empty();
   const bool host = !remote && !plan.in_private_net();
   int base = remote ? plan.spec.base_port.value_or(kClientPort) : kClientPort;
@@ -102,7 +102,7 @@ Result<void> lay_out(Plan& plan, const RunFolder& folder) {
 }
 
 // What of the plan's faults is done to links; empty: nothing.
-std::string fault_of_links(const Plan& plan) {
+std::string fault_of_links(const ClusterPlan& plan) {
   const Powers others{.kill = true, .pause = true, .run = true, .faults = true};
   for (const PlannedFault& fault : plan.cluster_faults)
     if (!fault.nemesis->available(others)) return std::string(fault.nemesis->kind());
@@ -129,7 +129,7 @@ std::set<std::string> addresses_of_this_machine() {
 
 // The driver's machine cannot be cut off: its way to the other nodes would go as well, so their
 // agents refuse, and half of each cut would be made. Why the plan is not possible then, or empty.
-std::string driver_among(const Plan& plan, const std::set<std::string>& driver) {
+std::string driver_among(const ClusterPlan& plan, const std::set<std::string>& driver) {
   const std::string fault = plan.hosts.empty() ? "" : fault_of_links(plan);
   if (fault.empty()) return "";
   for (const Host& host : plan.hosts)
@@ -141,7 +141,7 @@ std::string driver_among(const Plan& plan, const std::set<std::string>& driver) 
 }
 
 // Empty when the nodes can do what the plan's faults need.
-std::string missing_power(const Plan& plan, const std::vector<std::unique_ptr<Node>>& nodes) {
+std::string missing_power(const ClusterPlan& plan, const std::vector<std::unique_ptr<Node>>& nodes) {
   for (size_t i = 0; i < nodes.size(); ++i) {
     const NodePowers& have = nodes[i]->powers();
     const auto where = " is not possible on " + plan.layout.nodes[i].name + ": ";
@@ -169,9 +169,9 @@ std::string missing_power(const Plan& plan, const std::vector<std::unique_ptr<No
   return "";
 }
 
-std::unique_ptr<NodeCluster> make_cluster(RealLoop& loop, Plan& plan, std::vector<std::unique_ptr<Node>> nodes,
+std::unique_ptr<NodeCluster> make_cluster(RealLoop& loop, ClusterPlan& plan, std::vector<std::unique_ptr<Node>> nodes,
                                           std::unique_ptr<LinkProxies> proxies, const NodeClusterOptions::Hooks& hooks) {
-  plan.target->begin(plan.layout, plan.spec.op_timeout, plan.all_clients());
+  plan.target->begin(plan.layout, plan.spec.op_timeout, plan.all_clients);
   NodeClusterOptions options = cluster_options(plan, hooks);
   options.links = std::move(proxies);
   if (plan.has_packets()) options.links = std::make_unique<AgentLinks>(loop, nodes);
@@ -191,7 +191,7 @@ struct Opening {
 };
 
 // One node per host at a time: a host's first agent removes the folders of all others.
-void open_nodes(RealLoop& loop, Plan& plan, const RunFolder& folder, const std::shared_ptr<Opening>& opening,
+void open_nodes(RealLoop& loop, ClusterPlan& plan, const RunFolder& folder, const std::shared_ptr<Opening>& opening,
                 const std::function<void()>& done) {
   const size_t first = opening->nodes.size(), all = plan.layout.nodes.size();
   if (first == all || opening->error) return done();
@@ -218,18 +218,18 @@ void open_nodes(RealLoop& loop, Plan& plan, const RunFolder& folder, const std::
 
 }  // namespace
 
-Result<void> attach_to_cluster(Plan& plan, const RunFolder& folder) {
+Result<void> attach_to_cluster(ClusterPlan& plan, const RunFolder& folder) {
   if (!plan.target->is_described()) return {};
   for (NodeInfo& node : plan.layout.nodes) {
     auto made = folder.make_node_folder(node.name);  // for the logs of its clients
     if (!made) return made.error();
     node.folder = fs::absolute(*made);
   }
-  plan.target->begin(plan.layout, plan.spec.op_timeout, plan.all_clients());
+  plan.target->begin(plan.layout, plan.spec.op_timeout, plan.all_clients);
   return {};
 }
 
-void set_up_cluster(RealLoop& loop, Plan& plan, const RunFolder& folder,
+void set_up_cluster(RealLoop& loop, ClusterPlan& plan, const RunFolder& folder,
                     NodeClusterOptions::Hooks hooks, Callback<std::unique_ptr<NodeCluster>> done) {
   if (const std::string why = driver_among(plan, addresses_of_this_machine()); !why.empty())
     return loop.post([why, done = std::move(done)] { done(environment_error(why)); });

@@ -12,10 +12,10 @@ namespace assay {
 class RealLoop;
 
 // Fills in the plan's layout (addresses, ports, folders).
-void set_up_cluster(RealLoop& loop, Plan& plan, const RunFolder& folder,
+void set_up_cluster(RealLoop& loop, ClusterPlan& plan, const RunFolder& folder,
                     NodeClusterOptions::Hooks hooks, Callback<std::unique_ptr<NodeCluster>> done);
 
 // Instead of the above, for a target whose nodes run already.
-Result<void> attach_to_cluster(Plan& plan, const RunFolder& folder);
+Result<void> attach_to_cluster(ClusterPlan& plan, const RunFolder& folder);
 
 }  // namespace assay

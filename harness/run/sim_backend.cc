@@ -53,7 +53,7 @@ void add_branches(const auto& marks, Value::Object& branches) {
 
 class SimBackend final : public Backend {
  public:
-  SimBackend(Plan& plan, const RunFolder& folder)
+  SimBackend(ClusterPlan& plan, const RunFolder& folder)
       : plan_(plan), folder_(folder), simulation_(plan.simulation, plan.seed) {}
 
   Loop& loop() override { return simulation_; }
@@ -89,7 +89,7 @@ class SimBackend final : public Backend {
         if (auto made = folder_.make_node_folder(node.name); !made) return done(made.error());
       auto cluster = simulation_.make_cluster(*plan_.target, plan_.layout,
                                               cluster_options(plan_, hooks), hooks_);
-      plan_.target->begin(plan_.layout, plan_.spec.op_timeout, plan_.clients());
+      plan_.target->begin(plan_.layout, plan_.spec.op_timeout, plan_.all_clients);
       done(std::move(cluster));
     });
   }
@@ -113,7 +113,7 @@ class SimBackend final : public Backend {
   }
 
  private:
-  Plan& plan_;
+  ClusterPlan& plan_;
   const RunFolder& folder_;
   sim::Simulation simulation_;
   sim::SimulationHooks hooks_;
@@ -123,7 +123,7 @@ class SimBackend final : public Backend {
 
 }  // namespace
 
-std::unique_ptr<Backend> sim_backend(Plan& plan, const RunFolder& folder) {
+std::unique_ptr<Backend> sim_backend(ClusterPlan& plan, const RunFolder& folder) {
   return std::make_unique<SimBackend>(plan, folder);
 }
 

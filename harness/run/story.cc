@@ -2,9 +2,11 @@
 
 #include <algorithm>
 
+#include "checkers/history/audit_write.h"
 #include "checkers/history/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/cluster/recovery_time.h"
+#include "harness/plan/aging.h"
 #include "harness/plan/recovery.h"
 #include "harness/plan/roles.h"
 #include "harness/run/bulkheads.h"
@@ -22,7 +24,7 @@ namespace assay {
 namespace {
 
 constexpr Nanos kQuiet = milliseconds(500);  // before the final reads
-constexpr Nanos kRecoveryUsual = seconds(5);
+constexpr Nanos kRecoveryUsual = seconds(5), kEvidenceMax = seconds(15);
 
 // Says once that a phase begins.
 class Announced : public Generator {
@@ -68,7 +70,7 @@ Gen in_phase(std::string_view phase, Gen gen) {
 class Story {
  public:
   Story(const Plan& plan, const StoryParts& parts)
-      : plan_(plan), parts_(parts), recovery_(recovery_times(plan)), rng_(plan.rng().stream("story")) {}
+      : plan_(plan), parts_(parts), recovery_(recovery_times(plan, parts.origin)), rng_(plan.rng().stream("story")) {}
 
   Gen whole() const {
     std::vector<Gen> phases;
@@ -80,7 +82,7 @@ class Story {
     const std::optional<AuditWrites> audit = audit_writes();
     Gen load = audit ? audit->observing(load_and_faults()) : load_and_faults();
     phases.push_back(announced("load", after_warm_up(probing ? probes.beside(std::move(load)) : std::move(load))));
-    if (!parts_.faults.empty() || scripted_faults()) {
+    if (is_audited() || scripted_faults()) {
       phases.push_back(announced("heal", heal()));
       phases.push_back(announced("recovery", recovery()));
     }
@@ -92,6 +94,8 @@ class Story {
   }
 
  private:
+  bool is_audited() const { return !parts_.faults.empty() || plan_.kind == SegmentKind::kRestored; }
+
   Gen announced(std::string_view phase, Gen gen) const {
     return std::make_unique<Announced>(phase, parts_.on_phase, std::move(gen));
   }
@@ -263,7 +267,7 @@ class Story {
   }
 
   std::optional<AuditWrites> audit_writes() const {
-    if (parts_.faults.empty() || !plan_.workload->has_plain_registers()) return std::nullopt;
+    if (!is_audited() || !plan_.workload->has_plain_registers()) return std::nullopt;
     return AuditWrites({.wait = recovery_wait(),
                         .cas = std::ranges::count(parts_.workload.ops(), f::cas) > 0,
                         .largest_value = plan_.spec.vary_values && plan_.target->claims().value_bytes_max > 0});
@@ -294,8 +298,14 @@ class Story {
     const auto is_futile = [&plan = plan_, cluster = parts_.cluster, is_over = parts_.load_is_over](Worker worker) {
       return cluster && !cluster->runs(plan.node_of(worker)) && is_over();
     };
-    phases.push_back(clients(until_futile(is_futile, plan_.spec.op_timeout + seconds(1),
-                                          in_phase("final", parts_.workload.final_reads()))));
+    Gen reads = until_futile(is_futile, plan_.spec.op_timeout + seconds(1), in_phase("final", parts_.workload.final_reads()));
+    // Of a store that has failed, they only collect evidence, unless they decide more almost as soon.
+    const Nanos span = recovery_.audit.timeout < kEvidenceMax ? kEvidenceMax : kFinalReadsSpan;
+    const auto has_evidence = [is_blocked = parts_.is_blocked, span, end = kNever](Nanos now) mutable {
+      if (is_blocked()) end = std::min(end, now + span);
+      return now >= end;
+    };
+    phases.push_back(clients(gen::until(has_evidence, std::move(reads))));
     return gen::phases(std::move(phases));
   }
 
@@ -313,5 +323,16 @@ class Story {
 }  // namespace
 
 Gen run_story(const Plan& plan, const StoryParts& parts) { return Story(plan, parts).whole(); }
+
+Gen reads_after_actions(const Plan& plan) {
+  if (needs_own_store(plan) || std::ranges::any_of(plan.load->ops(), is_message_call)) return nullptr;
+  const auto rename_phase = [](Op& op) {
+    Value::Object members = op.extra.as_object();
+    for (auto& [name, value] : members)
+      if (name == f::phase) value = kAfterActions;
+    op.extra = Value::object(std::move(members));
+  };
+  return gen::on_workers(0, plan.concurrency, gen::map(rename_phase, in_phase("final", plan.load->final_reads())));
+}
 
 }  // namespace assay

@@ -24,11 +24,15 @@ struct StoryParts {
   Observer* observer = nullptr;
   std::function<void(std::string_view phase)> on_phase;
   std::function<bool()> load_is_over = [] { return false; };  // before its time
+  std::function<bool()> is_blocked = [] { return false; };    // as is proven
   std::function<void(std::function<void()> done)> before_final_reads = {};
   std::function<void()> on_warm = [] {};  // if the load began with a preload or a warm-up
+  Nanos origin;                           // of the deadline
 };
 
 // The parts must outlive the generator.
 Gen run_story(const Plan& plan, const StoryParts& parts);
+// The final reads once more, after the audit's actions; null if the workload's cannot be repeated.
+Gen reads_after_actions(const Plan& plan);
 
 }  // namespace assay

@@ -90,7 +90,7 @@ void UsageMonitor::sample_node(int node) {
 
 void UsageMonitor::sample_disk(int node) {
   cluster_->node(node).list(
-      plan_.layout.nodes[node].folder + "/data",
+      cluster_->nodes()[node].folder + "/data",
       [this, alive = alive_, node](const Result<std::vector<FileEntry>>& files) {
         if (!*alive || !files) return;
         int64_t& bytes = disk_bytes_[node] = 0;

@@ -138,6 +138,8 @@ class RoundRunner {
       test_case.spec.fail_fast |= options_.fail_fast && !cells[index].purpose.beyond_claims;
       // The first anomaly may be a known one.
       if (!options_.known_failures.entries.empty()) test_case.spec.fail_fast = false;
+      if (test_case.spec.expect.empty() && !test_case.negative_control)
+        test_case.known = options_.known_failures;
       test_case.spec.compress |= options_.storage.compress;
       // The inventory says which pairs were reached.
       if (!test_case.spec.episodes.empty()) test_case.spec.thresholds.emplace("pairs_reached", 0);

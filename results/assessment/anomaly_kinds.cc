@@ -112,6 +112,7 @@ std::vector<AnomalyKind> make_anomaly_kinds() {
       {"availability", "", "unavailable", "", {kAvailability}, {}, kNodeDown},
       {"actions", "", "action", "", {}, {}, kNodeDown, kNoDamage, VariantSuffix::kSlash},
       {"fill/keys", to_string(CopyFlaw::kStuck), "divergent-history/replicas", "", {kConvergence}, {}, kWrongState},
+      {"fill/keys", to_string(CopyFlaw::kRefused), "unavailable", "", {kAvailability}, {}, kNodeDown},
       {"fill/keys", "", "unavailable", "", {kCommitBeforeAck}, {kAvailability}, kNodeDown},
       {"fill/view", "", "view", "", {}, {}, kWrongState, kNoDamage, VariantSuffix::kSlash},
       {"fill/restore", "", "restore", "", {}, {}, kNoDamage, kNoDamage, VariantSuffix::kSlash},

@@ -303,7 +303,10 @@ std::vector<std::string> Conclusion::reservations() const {
 
 RunEvidence without_excused(RunEvidence run, const KnownFailures& known) {
   if (run.control_for) return run;
-  if (!run.findings.empty()) run.unchecked.clear();  // a failure leaves much undone
+  // A failure leaves much undone, but a known one is no reason to miss a soak.
+  if (!run.findings.empty())
+    std::erase_if(run.unchecked,
+                  [](const Unchecked& facts) { return facts.kind != FactKind::kSoak; });
   const auto is_warning = [&](const RunFinding& finding) { return run.is_warning(finding); };
   // The run broke under a fault that the store need not survive, so it shows nothing else.
   if (std::erase_if(run.findings, is_warning) > 0) {

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "checkers/anomalies.h"
+#include "checkers/cluster/soak.h"
 #include "checkers/episode_context.h"
 #include "checkers/history/formatting.h"
 #include "results/assessment/anomaly_kinds.h"
@@ -47,15 +48,18 @@ Sighting sighting_of(const std::string& check, Status status, const Anomaly& ano
            .suspects = kind.suspects,
            .check = check,
            .witness = std::move(witness),
-           .time = anomaly.end}};
+           .time = anomaly.end,
+           .variant = anomaly.variant}};
 }
 
 void collect_sightings(const Verdict& node, const std::string& check, std::vector<Sighting>& all) {
   const Status status = status_of(node.word());
   if (!is_violation(status)) return;
   const size_t before = all.size();
-  for (const Verdict& child : node.children)
-    collect_sightings(child, has_rules(check) ? check + "/" + child.name : check, all);
+  for (const Verdict& child : node.children) {
+    const std::string part = has_rules(check) ? check + "/" + child.name : check;
+    collect_sightings(child, check == kSoakMember ? child.name : part, all);  // see EarlierFinding
+  }
   for (size_t i = 0; i < node.anomalies.size(); ++i)
     all.push_back(sighting_of(check, status, node.anomalies[i], with_episode(node, i)));
   // A check can be both invalid and blocked, and need not say where.

@@ -23,6 +23,7 @@ struct RunFinding {
   std::string check;
   std::string witness;  // one sentence
   Nanos time = kNever;  // by which it had shown
+  std::string variant;  // of its anomaly; not stored
 
   bool is_crash() const { return violates.contains(Guarantee::kNoCrashes); }
   bool matches(std::string_view name) const { return name == fingerprint || name == released; }

@@ -25,6 +25,7 @@ GuaranteeSet guarantees_that_need(FactKind kind) {
       return {Guarantee::kAvailability};
     case FactKind::kAction:
     case FactKind::kCopy:
+    case FactKind::kSoak:
     case FactKind::kCount:
       break;
   }

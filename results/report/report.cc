@@ -37,6 +37,8 @@ void add_aging_rows(const Verdict& run, std::vector<std::pair<std::string, std::
   for (size_t rule = 0; fill != nullptr && rule < fill->children.size(); ++rule)
     for (const Verdict& copy : fill->children[rule].children)
       if (copy.reason != run.reason) rows.emplace_back(report::kFillRow, copy.reason);
+  for (size_t i = 0; fill != nullptr && i < fill->facts.size(); ++i)
+    if (fill->facts[i].first == report::kFillRow) rows.push_back(fill->facts[i]);
   for (const auto& [name, text] : stats->facts)
     if (name == kGrowthFact) rows.emplace_back(name, text);
 }

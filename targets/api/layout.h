@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "checkers/history/error.h"
+#include "checkers/history/time.h"
 #include "checkers/history/topology.h"
 
 namespace assay {
@@ -50,6 +51,7 @@ struct Layout {
   std::set<int> removed;          // nodes that are no members now; set only for a node that joins
   bool joining = false;           // it is for such a node
   int backup = 0;                 // numbers the backup that a command takes or restores
+  Nanos data_time = {};           // what copying the data may add to a command's usual time
 
   Topology topology() const {
     std::vector<std::string> names;

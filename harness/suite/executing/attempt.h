@@ -9,6 +9,7 @@
 #include "checkers/checker.h"
 #include "harness/exit_code.h"
 #include "harness/plan/spec.h"
+#include "results/known_failures.h"
 
 namespace assay {
 
@@ -18,6 +19,7 @@ struct TestCase {
   // The arguments of `assay run` that yield the spec. Empty: the executor writes a spec file.
   std::vector<std::string> arguments;
   bool negative_control = false;  // the store is broken on purpose
+  KnownFailures known;            // the run goes on past these
 };
 
 enum class RunOutcome { kValid, kVacuous, kUnknown, kBlocked, kInvalid, kFailed, kInterrupted };

@@ -1,6 +1,7 @@
 #include "harness/suite/executing/attempt_command.h"
 
 #include <filesystem>
+#include <ranges>
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
@@ -72,6 +73,14 @@ Result<AttemptCommand> AttemptCommand::run(const TestCase& test_case, const RunA
     if (written) written = write_file(path, pretty_json(spec_to_value(test_case.spec)));
     if (!written) return written.error();
     arguments = {path, fmt::format("--out={}/runs", folder), "--name=" + name};
+    if (const auto& entries = test_case.known.entries; !entries.empty()) {
+      const std::string known = folder + "/specs/.known-failures.json";
+      written = write_file(
+          known,
+          fmt::format("[{}]\n", fmt::join(entries | std::views::transform(entry_text), ",\n")));
+      if (!written) return written.error();
+      arguments.push_back("--known-failures=" + known);
+    }
   }
 
   arguments.insert(arguments.begin(), "run");

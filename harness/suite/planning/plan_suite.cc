@@ -120,6 +120,7 @@ class SuitePlanner {
           seconds(std::max<int64_t>(1, request_.time_limit / seconds(1) * percent / 100));
     if (entry.spec.nemesis) return entry;
     entry.spec.nemesis = fitter_.possible_faults();
+    entry.spec.thresholds.emplace("faults_reached", 0);
     std::erase_if(*entry.spec.nemesis,
                   [this](const FaultSpec& fault) { return is_unwanted(fault.kind); });
     return entry;

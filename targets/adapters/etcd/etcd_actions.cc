@@ -9,7 +9,9 @@
 namespace assay {
 namespace {
 
-constexpr Nanos kDefragmentTimeout = seconds(10);
+// For rewriting or copying the database.
+Nanos copy_timeout(const Layout& layout) { return seconds(10) + layout.data_time; }
+
 constexpr const char* kEtcdBackup = "backup";
 
 Callback<void> with_evidence(std::string evidence, Callback<std::string> done) {
@@ -52,9 +54,11 @@ FaultCommands EtcdActions::backup_commands(const Layout& layout, const NodeInfo&
   // It would wait for ever for a member that is down.
   const CommandSpec save{
       .argv = {tool("etcdctl"), "--endpoints=" + endpoint(node.address, node.client_port),
-               "--command-timeout=10s", "snapshot", "save", file},
+               fmt::format("--command-timeout={}ms", to_ms(copy_timeout(layout))), "snapshot",
+               "save", file},
       .env = {{"NO_PROXY", "*"}},
-      .cwd = node.folder};
+      .cwd = node.folder,
+      .deadline = CommandSpec{}.deadline + layout.data_time};
   const CommandSpec restore{
       .argv = {tool(tool("etcdutl").empty() ? "etcdctl" : "etcdutl"), "snapshot", "restore", file,
                "--name=" + node.name, "--data-dir=data/etcd",
@@ -94,7 +98,7 @@ void EtcdActions::transfer(const EtcdAdmin& admin, Callback<std::string> done) c
 
 void EtcdActions::defragment(const EtcdAdmin& admin, Callback<std::string> done) const {
   admin.post("/v3/maintenance/defragment", "{}", with_evidence("defragmented", std::move(done)),
-             kDefragmentTimeout);
+             copy_timeout(admin.layout));
 }
 
 }  // namespace assay
