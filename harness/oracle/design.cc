@@ -215,6 +215,38 @@ Design draw_design_with_copies(uint64_t seed) {
   return design;
 }
 
+Design draw_design_with_restores(uint64_t seed) {
+  using enum CopyBug;
+  using enum FlawEffect;
+  Rng rng = Rng(seed).stream("restores");
+  Design design = draw_design_with_copies(rng.next());
+  while (design.copies.flaw != kNone || design.copies.backup_time == Nanos{} ||
+         design.durability == Durability::kNone)
+    design = draw_design_with_copies(rng.next());
+  Copies& copies = design.copies;
+  copies.view_repeats_rows = copies.view_lag > Nanos{} && rng.chance(1, 2);
+  if (rng.chance(1, 3)) return design;
+  if (rng.chance(1, 2)) {
+    copies.flaw = static_cast<CopyBug>(
+        rng.between(static_cast<int>(kBackupSkipsCas), static_cast<int>(kLastActionForgets)));
+    copies.has_view |= copies.flaw == kViewSkipsWorkload || copies.flaw == kRestoredViewStops;
+    copies.loads |= copies.flaw == kImportSticks;
+    design.deletes |= copies.flaw == kDeletedKeysReturn;
+    if (copies.flaw == kBackupSkipsWorkload)
+      copies.backup_lag = {};  // or it may be older than they
+    return design;
+  }
+  // Routers hide a replica, and a follower that only refuses shows no value.
+  while (!design.flaw || !fits(*design.flaw, design) ||
+         (design.flaw->scope == FlawScope::kOneNode &&
+          (design.routers > 0 ||
+           (design.flaw->effect == kCorrupt && design.shape == Shape::kLeaderOnly))))
+    design.flaw = Flaw{one_of(rng, {kLose, kCorrupt, kRefuse, kHang, kExit}),
+                       static_cast<FlawScope>(rng.below(4)), FlawTrigger::kRestore,
+                       static_cast<int>(rng.below(design.replicas()))};
+  return design;
+}
+
 std::string to_string(const Design& design) {
   const Quirks& quirks = design.quirks;
   std::string text = fmt::format(
@@ -234,9 +266,12 @@ std::string to_string(const Design& design) {
   if (design.routers > 0)
     text += fmt::format("; {} shards behind {} routers", design.shards, design.routers);
   text += changes_of(design);
-  text +=
-      name_in(design.copies.flaw, {"", "; loses cold keys", "; torn backups", "; outdated backups",
-                                   "; short backups", "; its view lags", "; its view stops"});
+  text += name_in(
+      design.copies.flaw,
+      {"", "; loses cold keys", "; torn backups", "; outdated backups", "; short backups",
+       "; its view lags", "; its view stops", "; backups skip cas", "; backups skip the workload",
+       "; empty backups", "; its view skips the workload", "; its restored view stops",
+       "; its import sticks", "; deleted keys return", "; the last action forgets"});
   text += name_in(design.item_flaw, {"", "; ignores deletes", "; cuts large values",
                                      "; the last shard forgets", "; SIGTERM makes it forget"});
   if (const auto& flaw = design.flaw)
@@ -246,7 +281,8 @@ std::string to_string(const Design& design) {
                                "spins", "stops replicating", "exits", "writes alone"}),
         name_in(flaw->scope, {"everywhere", "on one node", "on some keys", "for one kind"}),
         flaw->node + 1,
-        name_in(flaw->trigger, {"always", "after a restart", "after a failover", "in a partition"}),
+        name_in(flaw->trigger, {"always", "after a restart", "after a failover", "in a partition",
+                                "after a restore"}),
         flaw->first_run_only ? ", in one run" : "");
   if (design.flaw && design.flaw->trickles) text += ", nine times in ten";
   return text + (design.flaw && design.flaw->spares_mismatches ? ", if it would match" : "");

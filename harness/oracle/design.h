@@ -31,7 +31,7 @@ enum class FlawEffect : uint8_t {
   kWriteAlone,  // a node without a quorum acknowledges writes
 };
 enum class FlawScope : uint8_t { kAll, kOneNode, kSomeKeys, kOneKind };
-enum class FlawTrigger : uint8_t { kAlways, kRestart, kFailover, kPartition };
+enum class FlawTrigger : uint8_t { kAlways, kRestart, kFailover, kPartition, kRestore };
 
 struct Flaw {
   FlawEffect effect;
@@ -96,6 +96,14 @@ enum class CopyBug : uint8_t {
   kBackupIsCutShort,
   kViewLags,  // although it claims to be synchronous
   kViewStops,
+  kBackupSkipsCas,  // the keys whose last change was one
+  kBackupSkipsWorkload,
+  kBackupIsEmpty,
+  kViewSkipsWorkload,
+  kRestoredViewStops,
+  kImportSticks,       // after a crash
+  kDeletedKeysReturn,  // those of an earlier segment's workload
+  kLastActionForgets,  // the call that follows the final reads
 };
 
 struct Copies {
@@ -107,6 +115,8 @@ struct Copies {
   Nanos backup_lag;
   bool copies_key_by_key = false;
   CopyBug flaw = CopyBug::kNone;
+  Nanos list_time_per_key = {};    // of the whole store; lists are served one at a time
+  bool view_repeats_rows = false;  // it adds a key's new row long before it drops the old one
 };
 
 struct Design {
@@ -125,7 +135,8 @@ struct Design {
   int64_t value_bytes_max = 0;
   ItemFlaw item_flaw = ItemFlaw::kNone;
   bool broken_client = false;  // it exits at a cas, and at times misses a request as it restarts
-  bool joins_hang = false;     // from the second one on, after a change of leader
+  bool refuses_largest_value = false;  // and leaves the first such write unanswered
+  bool joins_hang = false;             // from the second one on, after a change of leader
   NonVoters non_voters = {};
   bool changes_members = false;  // and loses some requests for that
   bool rejoins = false;          // a removed node that still runs comes back by itself
@@ -147,6 +158,8 @@ Design draw_design_with_items(uint64_t seed);
 // A store that elects, and whose members, votes or links change.
 Design draw_changing_design(uint64_t seed);
 Design draw_design_with_copies(uint64_t seed);
+// A store with backups. Its flaw, if any, is of the later CopyBugs or begins with a restore.
+Design draw_design_with_restores(uint64_t seed);
 std::string to_string(const Design& design);
 
 }  // namespace assay::oracle

@@ -15,6 +15,7 @@ struct Truth {
   int runs = 0;
   bool restart_reached = false;  // the node whose restart triggers a flaw was restarted
   GuaranteeSet broken;           // beyond doubt, and where clients could see it
+  Nanos signal_at = kNever;      // the first run gets SIGTERM then
 };
 
 class FlawedStore {
@@ -28,6 +29,7 @@ class FlawedStore {
   void request(int node, const Op& op, const Reply& reply);
   // Called when a client that still waits receives its answer.
   Op deliver(int node, const Op& request, Op answer);
+  void trigger(FlawTrigger event);
   void excuse_stall() { streak_.reset(); }
   void end_run();
 
@@ -43,7 +45,6 @@ class FlawedStore {
   bool in_scope(int node, const Op& op) const;
   bool is_stalled() const;
   bool is_starved() const;
-  void trigger(FlawTrigger event);
   void note_failure(const Op& op);
   void note_stall(const Op& op);
   void watch_stall();

@@ -1,5 +1,7 @@
 #include "harness/oracle/model_cluster.h"
 
+#include <csignal>
+
 #include "checkers/history/fill_records.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
@@ -9,7 +11,8 @@ namespace assay::oracle {
 
 ModelCluster::ModelCluster(const Design& design, Truth& truth, Loop& loop, Rng rng)
     : design_(design), loop_(loop), rng_(rng.stream("routers")), machines_(design.nodes()) {
-  ++truth.runs;
+  if (++truth.runs == 1 && truth.signal_at != kNever)
+    loop.at(truth.signal_at, [] { std::raise(SIGTERM); });
   for (int shard = 0; shard < design.shards; ++shard)
     shards_.emplace_back(design, truth, loop, shard == 0 ? rng : Rng(rng_.next()),
                          shard * design.replicas());
@@ -22,6 +25,7 @@ void ModelCluster::restore(int number) {
   for (const Op& write : copies_.restore(number)) writes[shard_of(write)].push_back(write);
   for (size_t shard = 0; shard < shards_.size(); ++shard)
     shards_[shard].replication().start_over(writes[shard]);
+  for (FlawedStore& shard : shards_) shard.trigger(FlawTrigger::kRestore);
 }
 
 void ModelCluster::load(int node, const Op& op, size_t row, const Reply& reply) {
@@ -39,6 +43,7 @@ void ModelCluster::boot(sim::Machine& machine) {
 }
 
 void ModelCluster::crash(int node) {
+  has_crashed_ = true;
   if (!is_router(node)) store_of(node).crash(replica(node));
   if (shutting_down_.erase(node) == 0 && design_.item_flaw == ItemFlaw::kLastShardForgets &&
       node / design_.replicas() == design_.shards - 1)
@@ -88,11 +93,19 @@ int ModelCluster::shard_of(const Op& op) const {
 }
 
 void ModelCluster::request(int node, const Op& op, const Reply& reply) {
+  copies_.note_request(op);
+  if (design_.refuses_largest_value && op.f == f::write && op.key.text() == "limit")
+    return std::exchange(has_ignored_largest_, true) ? reply(refusal(op, "unavailable")) : void();
+  if (op.f == f::load && has_crashed_ && design_.copies.flaw == CopyBug::kImportSticks)
+    return reply(refusal(op, "unavailable"));
   if (op.f == f::load) return load(node, op, 0, reply);
   if (op.f == f::list || op.f == f::list_view)
     return request(node, {.f = f::read, .key = op.key}, [=, this](Op done) {
       done.value = copies_.rows(op);
-      reply(done);
+      if (design_.copies.list_time_per_key == Nanos{}) return reply(done);
+      lists_busy_until_ = std::max(lists_busy_until_, loop_.now()) +
+                          design_.copies.list_time_per_key * copies_.size();
+      loop_.at(lists_busy_until_, [=] { reply(done); });
     });
   if (design_.item_flaw == ItemFlaw::kIgnoresDeletes && op.f == f::delete_)
     return request(node, {.f = f::read, .key = op.key}, [op, reply](Op done) {
@@ -121,6 +134,9 @@ Op ModelCluster::deliver(int node, const Op& request, Op answer) {
   if (request.f == f::read &&
       (forgetful_.contains(shard_of(request)) || copies_.has_lost(request.key.text())))
     answer.value = {};
+  if (request.f == f::read && answer.type == OpType::kOk &&
+      copies_.has_returned(request.key.text()))
+    answer.value = 1;
   if (design_.item_flaw == ItemFlaw::kCutsLargeValues && answer.value.is_string())
     answer.value = answer.value.as_text().substr(0, design_.value_bytes_max - 10);
   if (design_.shards > 1)

@@ -46,6 +46,8 @@ class ModelCluster {
   std::deque<FlawedStore> shards_;
   std::set<int> forgetful_;  // shards
   std::set<int> shutting_down_;
+  Nanos lists_busy_until_;
+  bool has_crashed_ = false, has_ignored_largest_ = false;
   std::vector<sim::Machine*> machines_;
   std::map<std::pair<int, int>, Nanos> offered_;  // when a router last heard that a node can serve
   std::deque<std::function<void()>> messages_;    // of routers, as in Replication

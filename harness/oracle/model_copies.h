@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "checkers/history/op.h"
 #include "checkers/history/rng.h"
@@ -17,7 +18,10 @@ class ModelCopies {
       : design_(design), loop_(loop), rng_(rng) {}
 
   void commit(const Op& op);
+  void note_request(const Op& op) { has_final_reads_ |= op.extra["phase"] == Value("final"); }
+  int64_t size() const { return std::ssize(keys_); }
   bool has_lost(std::string_view key) const;
+  bool has_returned(std::string_view key) const;
   Value rows(const Op& list_or_view) const;
 
   // As it ends. It has taken Copies::backup_time.
@@ -33,6 +37,8 @@ class ModelCopies {
   Rng rng_;
   std::map<std::string, Versions, std::less<>> keys_;
   std::map<int, std::vector<Op>> backups_;
+  std::set<std::string> swapped_;  // by their last change
+  bool has_final_reads_ = false, has_forgotten_ = false, is_restored_ = false;
 };
 
 }  // namespace assay::oracle

@@ -2,132 +2,16 @@
 // See docs/internals/oracle.md.
 #include <gtest/gtest.h>
 
-#include <cstdlib>
-#include <deque>
+#include <algorithm>
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
-#include "harness/checking.h"
-#include "harness/oracle/model_target.h"
-#include "harness/run/live_run.h"
+#include "harness/oracle/certify_model.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/planning/testing_property.h"
-#include "harness/suite/recording/records.h"
-#include "harness/suite/rounds.h"
-#include "results/temp_folder.h"
 
 namespace assay::oracle {
 namespace {
-
-constexpr const char* kNoFiles = "the model has no files";
-constexpr Nanos kRunTime = seconds(10);
-
-// What the user adds to the profile and the command line.
-struct Asked {
-  std::string members;
-  Nanos max_time = kNever;
-  KnownFailures known;
-  std::vector<std::string> cases;
-};
-
-// Records and checks each run in this process, without reports.
-class InlineExecutor final : public Executor {
- public:
-  InlineExecutor(std::string folder, Console& console)
-      : folder_(std::move(folder)), console_(console) {}
-
-  Result<void> start(const TestCase& test_case, const RunAttempt& started) override {
-    auto plan = make_plan(test_case.spec);
-    if (!plan) return plan.error();
-    const auto folder = RunFolder::create(folder_, {.test_case = test_case.id}, 0);
-    if (!folder) return folder.error();
-    const Recorded recorded = LiveRun(*plan, *folder, console_).record();
-    if (recorded.failure) return *recorded.failure;
-    if (recorded.interrupted) return environment_error("interrupted");
-    const auto checked = check_file(folder->history_path(), {}, {.jobs = 1});
-    if (!checked) return checked.error();
-    RunAttempt& attempt = finished_.emplace_back(started);
-    attempt.verdict = checked->verdict;
-    attempt.reason = checked->verdict.reason;
-    attempt.code = exit_code(status_of(checked->verdict.word()));
-    return {};
-  }
-  Result<void> recheck(const TestCase&, const RunAttempt& attempt) override {
-    finished_.emplace_back(attempt).rechecked = true;
-    return {};
-  }
-  std::optional<RunAttempt> wait() override {
-    RunAttempt attempt = std::move(finished_.front());
-    finished_.pop_front();
-    now_ += attempt.took = kRunTime;
-    return attempt;
-  }
-  void cancel() override {}
-  bool interrupted() const override { return false; }
-  Nanos now() const override { return now_; }
-
- private:
-  const std::string folder_;
-  Console& console_;
-  std::deque<RunAttempt> finished_;
-  Nanos now_;
-};
-
-std::string profile_for(const Design& design, const Asked& asked) {
-  std::vector<std::string> cases = asked.cases;
-  if (!design.sides.empty())
-    cases.push_back(fmt::format(R"({{"name": "sides", "workload": "register",
-      "nemesis": "partition:{}", "time_limit": "30s", "fault_duration": "18s",
-      "nemesis_interval": "4s", "thresholds": {{"ok_under_fault": 0, "faults_bitten": 0}}}})",
-                                design.sides));
-  if (design.changes_members)
-    cases.emplace_back(R"({"name": "members", "workload": "register", "min_faults": 6,
-      "nemesis": "membership,partition"})");
-  if (design.schedule == Schedule::kFlappingNode)
-    cases.emplace_back(R"({"name": "flapping", "workload": "register", "nemesis": "pause:n3",
-      "time_limit": "20s", "fault_duration": "2s", "nemesis_interval": "3s",
-      "thresholds": {"ok_under_fault": 0}})");
-  if (design.schedule == Schedule::kLongPartitions)
-    cases.emplace_back(R"({"name": "partitions", "workload": "register",
-      "nemesis": "partition:one,partition:bridge", "time_limit": "45s", "fault_duration": "8s",
-      "nemesis_interval": "10s", "thresholds": {"ok_under_fault": 0}})");
-  if (design.data == Data::kTransactions)
-    cases.emplace_back(R"({"name": "transactions", "workload": "list-append"})");
-  cases.emplace_back(R"({"name": "basic", "workload": "register"})");
-  if (design.tokens) cases.emplace_back(R"({"name": "tokens", "workload": "counter"})");
-  return fmt::format(
-      R"({{"defaults": {{"nodes": {0}, "rate": 80, "time_limit": "10s",
-           "nemesis": "partition,pause,kill{1},power-loss{1}"}}, "cases": [{2}]{3}}})",
-      design.nodes(), design.schedule == Schedule::kFollowerCrashes ? ":followers" : "",
-      fmt::join(cases, ","), asked.members);
-}
-
-Result<Certificate> certify_model(const Design& design, uint64_t seed, Truth& truth,
-                                  const Asked& asked = {}) {
-  use_model(design, truth);
-  const auto profile = parse_profile(profile_for(design, asked), "oracle.json");
-  if (!profile) return profile.error();
-  const CertifyRequest request{
-      .target = kModelTarget,
-      .profile = *profile,
-      .backend = BackendKind::kSim,
-      .seed = seed,
-      .unavailable_faults = {{"disk-error", kNoFiles}, {"disk-delay", kNoFiles}}};
-  const TempFolder folder;
-  const char* kept = std::getenv("ASSAY_ORACLE_OUT");
-  Console console({.verbosity = kept != nullptr ? 1 : -1});
-  InlineExecutor executor(kept != nullptr ? kept : folder.path(), console);
-  auto rounds = run_rounds(request,
-                           {.folder = folder.path(),
-                            .jobs = 1,
-                            .known_failures = asked.known,
-                            .max_time = asked.max_time},
-                           executor, console);
-  if (!rounds) return rounds.error();
-  add_missing_records(rounds->first_round, rounds->records, rounds->budget.left_out);
-  return make_certificate(request, rounds->first_round, std::move(rounds->records), asked.known,
-                          rounds->budget);
-}
 
 bool passes_knowing_all_but(const std::string& fingerprint, Certificate certificate) {
   KnownFailures known;
