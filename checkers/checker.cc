@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/anomalies.h"
+#include "checkers/cluster/soak.h"
 #include "checkers/episode_context.h"
 #include "checkers/fact_table.h"
 #include "checkers/facts.h"
@@ -135,6 +136,9 @@ Result<Verdict> check_history(const History& history, const std::vector<std::str
   }
   for (const Checker* checker : selection->extra) take(checker->check(history, budget), true);
   std::stable_partition(verdicts.begin(), verdicts.end(), names_root_cause);
+  // What a soak went past must not hide what ended it.
+  std::stable_partition(verdicts.begin(), verdicts.end(),
+                        [](const Verdict& one) { return one.name != kSoakMember || one.children.empty(); });
   for (Verdict& verdict : verdicts) run.add(std::move(verdict));
   locate_anomalies(history, run);
   note_episodes(history, run);

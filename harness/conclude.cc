@@ -147,7 +147,8 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
 
   if (!info.known_failures.entries.empty() && is_violation(status_of(verdict.word()))) {
     const RunEvidence rest = without_excused(run_evidence(verdict, info), info.known_failures);
-    code = exit_code(rest.outcome());
+    const bool only_interrupted = recorded.interrupted && judged.failure.empty() && rest.findings.empty();
+    code = only_interrupted ? kExitInterrupted : exit_code(rest.outcome());
     if (rest.findings.empty() && code != kExitValid)
       console.error(fmt::format("apart from the known failures, the run is {}: {}", to_string(rest.outcome()), rest.reason));
   }

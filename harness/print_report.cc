@@ -14,7 +14,8 @@ std::string next_command(const Report& report, const ReportLinks& links) {
   using report::Outcome;
   const Outcome outcome = report.headline.outcome;
   std::string explain = fmt::format("assay explain {}", to_string(report.verdict.word()));
-  if (outcome == Outcome::kFailed) return "assay doctor";
+  if (const std::string hosts(report.info.spec.text_or("hosts", "")); outcome == Outcome::kFailed)
+    return hosts.empty() ? "assay doctor" : "assay doctor --hosts " + shell_word(hosts);
   if (links.run_folder.empty()) {
     const bool decided = outcome == Outcome::kValid || outcome == Outcome::kInvalid;
     return decided && !links.page_command.empty() ? links.page_command : explain;

@@ -36,7 +36,10 @@ class ProgressCheck {
         timeline_.end = std::min(timeline_.end, requests_[id].begin);
     for (const FaultInterval& fault : timeline_.faults)
       if (fault.healed && !fault.planned) last_heal_ = std::max(last_heal_, fault.healed_at);
-    audit_begin_ = std::max(audit_begin_, last_heal_);
+    // The final heal gives a node its time anew, so a run that ended before it has had no audit.
+    const bool had_no_audit = audit_begin_ == Nanos{} && !header_.faults.empty() &&
+                              has_segment_rules(header_) && !ended_early(history).empty();
+    audit_begin_ = had_no_audit ? kNever : std::max(audit_begin_, last_heal_);
   }
 
   Verdict run() {

@@ -16,6 +16,7 @@
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/root_cause.h"
+#include "checkers/words.h"
 
 namespace assay {
 namespace {
@@ -87,9 +88,11 @@ Verdict verdict_on_copy(const History& history, const CopyCheck& check) {
     case CopyFlaw::kStuck:
     case CopyFlaw::kUnserved:
     case CopyFlaw::kRefused:
-      verdict.facts.emplace_back(fact::kRemedy,
-                                 "see the end of the logs in nodes/; if the store is only slow, "
-                                 "raise `--recovery-time` or the view's `within`");
+      verdict.facts.emplace_back(
+          fact::kRemedy,
+          "see the end of the logs in nodes/; if the store is only slow, "
+          "raise `--recovery-time`" +
+              std::string(check.kind == CopyKind::kView ? " or the view's `within`" : ""));
       if (check.kind == CopyKind::kRestore) {
         report_shortfall(history, {check.text, began, check.time}, verdict);
       } else {

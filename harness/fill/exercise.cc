@@ -53,7 +53,8 @@ class FillExercise : public std::enable_shared_from_this<FillExercise> {
     // A change of unknown outcome explains a mismatch.
     if (answer.ok() || (answer.mismatched && store_.ledger().versions(key).size() > 1))
       return take_step(lane, index + 1, store_.now());
-    if (const Nanos waited = store_.now() - began; waited >= store_.patience(timeout_))
+    if (const Nanos waited = store_.now() - began;
+        result_.flaw == CopyFlaw::kNone && waited >= store_.patience(timeout_))
       result_ = {.flaw = CopyFlaw::kRefused,
                  .text = fmt::format("{} served no {} of the key {} for {} ({})",
                                      store_.node_name(lane.node), steps_[index].f.text(),
@@ -61,7 +62,21 @@ class FillExercise : public std::enable_shared_from_this<FillExercise> {
                  .since = waited};
     if (answer.outcome == RequestOutcome::kRedirected)
       lane.node = (lane.node + 1) % store_.plan().client_node_count();
-    retry(lane, index, began);
+    if (!answer.mismatched || store_.may_lag({})) return retry(lane, index, began);
+    store_.read({lane.node}, {key}, [=, self = shared_from_this()](const FillAnswer& read) {
+      self->compare(lane.node, key, read);
+      self->retry(lane, index, began);
+    });
+  }
+
+  // Any other mismatch may mean that a write was dropped.
+  void compare(int node, FillKey key, const FillAnswer& read) {
+    if (!read.ok() || store_.ledger().is_current(key, read.versions.front())) return;
+    const KeyMismatch wrong = store_.mismatch(key, read.versions.front(), read.text);
+    result_ = {
+        .flaw = read.versions.front() == kForeignVersion ? CopyFlaw::kUnwritten : CopyFlaw::kLost,
+        .text = store_.source_name({node}) + " returned " + wrong.text,
+        .mismatches = {wrong}};
   }
 
   FillStore& store_;

@@ -219,7 +219,7 @@ void Fill::sweep(const Done& done) {
 void Fill::read_sample(const Done& done) {
   constexpr FillKey kBlocks = 6;
   note_size();
-  if (is_damaged()) return done();
+  if (is_damaged() || running_nodes().empty()) return done();
   const FillKey stride = std::max(1, store_.size() / kFillBlock / kBlocks) * kFillBlock;
   std::vector<FillKey> blocks;
   for (FillKey block = 0; block < store_.size(); block += kFillBlock)

@@ -10,7 +10,7 @@ namespace {
 class FillWriter : public std::enable_shared_from_this<FillWriter> {
  public:
   FillWriter(FillStore& store, WriteRequest request, std::function<void(std::string)> done)
-      : store_(store), request_(std::move(request)), done_(std::move(done)) {}
+      : store_(store), request_(request), done_(std::move(done)) {}
 
   void tick() {
     pump();
@@ -78,8 +78,9 @@ class FillWriter : public std::enable_shared_from_this<FillWriter> {
 }  // namespace
 
 void write_fill(FillStore& store, WriteRequest request, std::function<void(std::string)> done) {
-  store.after({}, [writer = std::make_shared<FillWriter>(store, std::move(request),
-                                                         std::move(done))] { writer->tick(); });
+  store.after({}, [writer = std::make_shared<FillWriter>(store, request, std::move(done))] {
+    writer->tick();
+  });
 }
 
 }  // namespace assay

@@ -71,7 +71,7 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
     const FillLedger::Window since_fill{site_.oldest, call_.end};
     if (store_.ledger().was_current(key, found, since_fill))
       return store_.mismatch(key, found, foreign, {&copy_[key], 1},
-                             "and another request " + store_.finding(key, copy_[key]));
+                             "while another request returned " + store_.finding(key, copy_[key]));
     return store_.mismatch(key, found, foreign, store_.ledger().versions(key, since_fill),
                            found == kAbsentVersion
                                ? "although it existed from the fill until the backup"
@@ -135,15 +135,14 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
     }
     std::ranges::replace(copy_, kForeignVersion, kAbsentVersion);  // never written, and so not read
     if (const auto tear = ledger.find_tear(copy_, {site_.oldest, call_.end}))
-      if (!allow(
-              claims.point_in_time, "point_in_time",
-              {.flaw = CopyFlaw::kTorn,
-               .text = fmt::format(
-                   "is torn: it has {} and {}, but the first had changed before the second was so",
-                   store_.finding(tear->older, copy_[tear->older]),
-                   store_.finding(tear->newer, copy_[tear->newer])),
-               .mismatches = {store_.mismatch(tear->key, copy_[tear->key], "", tear->expected,
-                                              "which is not of the other keys' instant")}}))
+      if (!allow(claims.point_in_time, "point_in_time",
+                 {.flaw = CopyFlaw::kTorn,
+                  .text = fmt::format("is torn: it has {} and {}, but the first was replaced "
+                                      "before the second came about",
+                                      store_.finding(tear->older, copy_[tear->older]),
+                                      store_.finding(tear->newer, copy_[tear->newer])),
+                  .mismatches = {store_.mismatch(tear->key, copy_[tear->key], "", tear->expected,
+                                                 "which is not of the other keys' instant")}}))
         return;
     go_on_from_backup();
   }
@@ -179,7 +178,7 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
   void audit() {
     site_.run_segment([self = shared_from_this()](const Result<Verdict>& audited) {
       if (!audited) return self->done_(audited.error());
-      const std::string text = "was restored, but then " + audited->reason;
+      const std::string text = "was restored, and then failed its audit: " + audited->reason;
       switch (audited->word()) {
         case Word::kInvalid:
           return self->conclude({.flaw = CopyFlaw::kFailed, .text = text});

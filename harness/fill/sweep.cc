@@ -87,7 +87,11 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
   }
 
   bool must_wait(const Pass& pass) const {
-    if (is_optional(pass) && !pass.is_quick && pass.open > 0) return true;
+    const auto is_listing = [this](const Pass& other) {
+      return is_optional(other) && other.open > 0;
+    };
+    if (is_optional(pass) && !pass.is_quick && std::ranges::any_of(passes_, is_listing))
+      return true;
     return store_.now() < pass.rests_until ||
            (!pass.source.lists && std::ranges::any_of(passes_, [&](const Pass& other) {
              return is_optional(other) && other.source.node == pass.source.node &&
@@ -96,6 +100,7 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
   }
 
   std::optional<FillKey> next_key(Pass& pass) {
+    if (pass.source.lists) pass.began = std::min(pass.began, store_.now());
     if (must_wait(pass)) return std::nullopt;
     pass.began = std::min(pass.began, store_.now());
     if (is_optional(pass) &&

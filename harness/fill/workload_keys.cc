@@ -29,7 +29,7 @@ void WorkloadKeys::begin_segment(const Plan& plan, const std::function<void()>& 
   if (!std::exchange(deletes_later_,
                      plan.kind == SegmentKind::kEarlier && store_.serves(f::delete_)))
     changed_.clear();
-  std::erase_if(changed_, [](const auto& key) { return key.second % 4 == 3; });  // these live on
+  std::erase_if(changed_, [](const auto& key) { return key.second % 4 == 1; });  // these live on
   delete_old_keys(store_.now() + plan.spec.time_limit, done);
 }
 

@@ -72,7 +72,8 @@ void LiveCluster::record_held_lines() {
 
 void LiveCluster::end_history(const std::string& why) {
   monitors_->stop();
-  if (!observer_) return;
+  if (!observer_)
+    return recorder_.observe(f::phase, Value::object({{f::phase, "end"}, {Symbol("why"), why}}));
   observer_->note_phase("end", why);
   observer_->stop();
 }
