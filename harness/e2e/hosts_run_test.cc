@@ -299,6 +299,35 @@ TEST_F(HostsRun, ASoakKeepsItsClusterThroughTheLossOfAHost) {
   expect_clean("after a soak");
 }
 
+TEST_F(HostsRun, ASoakLogsInAgainAfterAResetConnection) {
+  Program program(on_lab({"--soak", "25s", "--time-limit", "3s", "--fill", "640", "--rate", "200", "--nemesis", "partition"}));
+  ASSERT_TRUE(await_fault());
+  const auto nft = [&](const std::string& script) {
+    EXPECT_EQ(said_by({"/usr/sbin/ip", "netns", "exec", lab_.nodes[1].net_namespace, "nft", script}), "");
+  };
+  nft("add table inet reset_ssh; add chain inet reset_ssh in { type filter hook input priority 0; }; "
+      "add rule inet reset_ssh in tcp dport 22 reject with tcp reset");
+  EXPECT_TRUE(program.wait_for([](const Ended& so_far) { return so_far.err.find("logging in again") != std::string::npos; }, seconds(60)));
+  nft("delete table inet reset_ssh");
+  const Ended ended = program.wait(seconds(300));
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+  EXPECT_THAT(history(), HasSubstr("in segment 1, a host was out of reach"));
+  expect_clean("after a soak");
+}
+
+TEST_F(HostsRun, DataThatWasCutOffStaysOnItsHost) {
+  Program program(on_lab({"--target", "naive-local-reads", "--time-limit", "8s", "--nemesis", "partition"}));
+  ASSERT_TRUE(await_fault());
+  const fs::path noise = fs::read_symlink("/proc/" + std::to_string(process_of(0, "assay-agent")) + "/cwd") / "data/noise";
+  const std::string seen_from_here = "/proc/" + std::to_string(process_of(0, "assay-agent")) + "/root" + noise.string();
+  EXPECT_EQ(said_by({"/bin/sh", "-c", R"(head -c 70M /dev/urandom >"$0")", seen_from_here}), "");
+  std::ifstream kept(seen_from_here);
+  const Ended ended = program.wait(seconds(200));
+  EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
+  EXPECT_THAT(ended.err, HasSubstr("they stay in " + noise.parent_path().parent_path().string()));
+  EXPECT_THAT(said_by({"/bin/sh", "-c", "ls -l /proc/$0/fd", std::to_string(::getpid())}), HasSubstr("/noise\n"));
+}
+
 TEST_F(HostsRun, AKilledAgentEndsTheRun) {
   expect_broken([&] { send_signal(process_of(0, "assay-agent"), SIGKILL); }, "the agent of n1 was lost");
   EXPECT_THAT(history(), Not(HasSubstr(R"("silent":"n1")"))) << "no repetition may hide a crash of the agent";

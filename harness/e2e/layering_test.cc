@@ -140,7 +140,7 @@ std::vector<Include> includes_of_the_house() {
 
 bool is_test(const std::string& file) {
   return std::regex_search(file,
-                           std::regex("(_(test|bench|fuzz)\\.cc|/(test|testing)_[a-z_]*\\.h)$"));
+                           std::regex("(_(test|bench|fuzz)\\.cc|/(test|testing)_[a-z_]*\\.(h|cc))$"));
 }
 
 TEST(Layering, EveryIncludeFollowsAnArrow) {

@@ -6,7 +6,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
-#include "harness/oracle/certify_model.h"
+#include "harness/oracle/testing_certify.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/planning/testing_property.h"
 

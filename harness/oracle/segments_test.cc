@@ -6,7 +6,7 @@
 
 #include "checkers/fact_table.h"
 #include "checkers/history/formatting.h"
-#include "harness/oracle/certify_model.h"
+#include "harness/oracle/testing_certify.h"
 #include "harness/suite/planning/testing_property.h"
 #include "results/assessment/triage.h"
 
@@ -33,7 +33,7 @@ struct WayToRun {
 WayToRun plain_way(uint64_t seed, bool soaks) {
   WayToRun way{draw_design(seed), soaks ? R"(, "soak": "50s", "fill": 64)" : "", soaks};
   way.design.schedule = Schedule::kPaced;
-  way.design.quirks.cpu_quota = false;  // a soak that was starved is not repeated
+  way.design.quirks.cpu_quota = false;  // it starves the first run, whose verdict is looked at
   if (way.design.flaw) way.design.flaw->first_run_only = true;
   return way;
 }
@@ -41,6 +41,7 @@ WayToRun plain_way(uint64_t seed, bool soaks) {
 WayToRun way_with_restore(uint64_t seed) {
   WayToRun way{draw_design_with_restores(seed),
                R"(, "fill": 200, "with_actions": true, "sequences": "none", "min_faults": 4)"};
+  way.design.quirks.cpu_quota = false;
   const CopyBug bug = way.design.copies.flaw;
   way.soaks =
       bug == CopyBug::kDeletedKeysReturn || (bug != CopyBug::kLastActionForgets && seed % 8 == 1);
@@ -164,6 +165,18 @@ TEST(SegmentOracle, ARunEndsSoonAfterItsOutageIsProven) {
     ASSERT_EQ(runs[0].verdict.word(), Word::kBlocked);
     // In virtual time: 31 s are allowed, and it is measured for 15 s more.
     EXPECT_LT(runs[0].duration - findings_of(runs[0].verdict)[0].time, seconds(35));
+  }
+}
+
+TEST(SegmentOracle, ANodeThatFailsBeforeTheLastHealIsStillBlockedAfterIt) {
+  for (uint64_t seed = 1; seed <= 3; ++seed) {
+    WayToRun way{kPlainQuorum, R"(, "recovery_time": "30s", "nemesis": "kill", "rate": 30)"};
+    way.design.flaw = Flaw{FlawEffect::kRefuse, FlawScope::kOneNode, FlawTrigger::kRestart,
+                           static_cast<int>(seed) - 1};
+    std::vector<FinishedRun> runs;
+    Truth truth;
+    ASSERT_TRUE(certify_model(way.design, seed, truth, way.asked(runs)).ok());
+    EXPECT_EQ(runs[0].verdict.word(), Word::kBlocked) << runs[0].verdict.reason;
   }
 }
 

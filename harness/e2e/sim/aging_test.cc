@@ -34,6 +34,48 @@ TEST_F(AgedCluster, ASoakMeetsEveryFaultAndKeepsOneSegment) {
   EXPECT_THAT(early.out, HasSubstr("soak did not reach its end"));
 }
 
+TEST_F(AgedCluster, AShortSoakHasItsNamedFaultAndAllOfItsTime) {
+  ASSERT_EQ(
+      simulate(
+          "--nodes 3 --seed 1 --rate 30 --soak 9s --time-limit 5s --fill 64 --nemesis power-loss")
+          .code,
+      0);
+  EXPECT_THAT(latest("history.jsonl"), HasSubstr("start-power-loss"));
+  const auto history = read_history(path("results/runs/latest/history.jsonl"));
+  ASSERT_TRUE(history.ok());
+  EXPECT_EQ(history->header().raw["timing"]["load"], Value(seconds(9).count));
+}
+
+TEST_F(AgedCluster, ADefaultFaultThatASoakMissedIsAReservation) {
+  const Ended ended = simulate("--nodes 3 --seed 1 --rate 50 --soak 5s --time-limit 5s --fill 64");
+  EXPECT_EQ(ended.code, 0) << ended.err;
+  EXPECT_THAT(ended.json()["unchecked"].to_json(),
+              testing::ContainsRegex("power-loss.*in no segment"));
+}
+
+TEST_F(AgedCluster, ADeadlineEndsTheFillToo) {
+  const Ended ended = simulate(
+      "--nodes 1 --seed 1 --time-limit 1s --deadline 2s --fill 10000000 --fill-time 5s --nemesis "
+      "none");
+  EXPECT_EQ(ended.code, 2) << ended.err;
+  EXPECT_THAT(ended.out, HasSubstr("exceeded its deadline"));
+  EXPECT_THAT(latest("history.jsonl"), testing::Not(HasSubstr(R"("phase":"load")")));
+}
+
+TEST_F(AgedCluster, CheckComparesTheRecordedAnswersAgain) {
+  ASSERT_EQ(simulate("--nodes 1 --seed 1 --rate 300 --time-limit 2s --fill 64 --nemesis none").code,
+            0);
+  const std::string history = latest("history.jsonl"), none = R"("mismatches":[])";
+  for (const auto& [found, code] : {std::pair{"version 1", 1}, {"version 2", 0}}) {
+    write("edited.jsonl",
+          std::string(history).replace(
+              history.find(none), none.size(),
+              std::string(R"("mismatches":[{"key":"a-0/00","expected":["version 2"],"found":")") +
+                  found + "\"}]"));
+    EXPECT_EQ(command("check edited.jsonl").code, code) << found;
+  }
+}
+
 TEST_F(AgedCluster, EvenAShortSoakUpgradesEveryNode) {
   ASSERT_EQ(simulate("--nodes 3 --seed 1 --rate 100 --soak 5s --time-limit 5s --fill 64 --set "
                      "upgrade.snapshot-entries=50")

@@ -4,7 +4,9 @@
 #include <filesystem>
 #include <set>
 
+#include "checkers/cluster/partner_faults.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/vocabulary.h"
 #include "harness/e2e/sim/testing_simulation.h"
 
 namespace assay::e2e {
@@ -35,18 +37,26 @@ TEST_P(BuiltInCases, AttemptAllThatTheyName) {
   const auto [profile, election_ms] = GetParam();
   write("light.json",
         fmt::format(R"({{"extends": "{}", "rounds": 1, "defaults": {{"rate": 60, "idle_rate": 10}},
-      "cases": [{{"name": "volume", "rate": 200, "value_bytes": 0}}]}})",
+      "cases": [{{"name": "volume", "rate": 200, "value_bytes": 0}},
+                {{"name": "short-soak", "soak": "9s", "time_limit": "5s", "fill": 64,
+                  "nemesis": "power-loss", "required": true}}]}})",
                     profile));
   const Ended ended =
       command(fmt::format("certify --backend sim --profile ./light.json --seed 1 --out out --set "
                           "raft.election-timeout-ms={}-{}",
                           election_ms, election_ms * 2));
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
-  int names = 0;
+  int names = 0, soaks = 0;
   for (const auto& file : std::filesystem::recursive_directory_iterator(path("out"))) {
     if (file.path().filename() != "history.jsonl") continue;
     const auto history = read_history(file.path());
     ASSERT_TRUE(history.ok()) << file;
+    std::set<std::string> begun;
+    for (const NemesisOp& op : history->nemesis()) begun.emplace(started_fault(op.invocation.f));
+    for (const std::string& kind : history->header().faults)
+      EXPECT_TRUE(begun.contains(kind) || is_partner_fault(history->header(), kind))
+          << file << " never attempted " << kind;
+    soaks += history->header().raw["soak"].is_object() && begun.contains("power-loss");
     for (const std::set<std::string>& any : named_episodes(history->header().raw)) {
       ++names;
       const auto is_one = [&](const Observation& line) {
@@ -58,6 +68,7 @@ TEST_P(BuiltInCases, AttemptAllThatTheyName) {
     }
   }
   EXPECT_GT(names, 40);
+  EXPECT_GT(soaks, 0);
   fmt::print("{} at {} ms names {} episodes\n", profile, election_ms, names);
 }
 

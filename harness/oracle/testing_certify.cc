@@ -1,4 +1,4 @@
-#include "harness/oracle/certify_model.h"
+#include "harness/oracle/testing_certify.h"
 
 #include <cstdlib>
 #include <deque>
