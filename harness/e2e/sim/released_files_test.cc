@@ -29,7 +29,7 @@ TEST_F(ReleasedFiles, CertificatesOfEveryReleaseVerify) {
     EXPECT_EQ(ended.code, 0) << folder << ended.out << ended.err;
     EXPECT_THAT(ended.out, testing::Not(HasSubstr("cut short"))) << "a checker has changed";
   }
-  EXPECT_THAT(rules, testing::ElementsAre(1, 2, 3, 4, 5));
+  EXPECT_THAT(rules, testing::ElementsAre(1, 2, 3, 4, 5, 6));
 }
 
 // Commit 23ccaf09 passed all three: its gate read only the verdict.
