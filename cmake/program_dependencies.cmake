@@ -49,12 +49,16 @@ set_target_properties(grpc PROPERTIES IMPORTED_LOCATION ${GRPC_LIBRARY}
 
 # The archives of those libraries and of what they use, whose names differ between releases.
 cmake_path(GET GRPC_LIBRARY PARENT_PATH archive_folder)
-set(archives absl_* address_sorting boost_filesystem boost_process cares crypto gpr grpc protobuf re2 ssh2 ssl
-             upb* utf8_* z zstd)
+set(archives absl_* address_sorting boost_filesystem boost_process cares crypto gpr grpc jitterentropy protobuf
+             re2 ssh2 ssl upb* utf8_* z zstd)
 list(TRANSFORM archives REPLACE ".+" "${archive_folder}/lib\\0.a")
 file(GLOB archives ${archives})
 add_library(archives INTERFACE)
 target_link_libraries(archives INTERFACE -Wl,--start-group ${archives} -Wl,--end-group)
+# `./assay package` links this first, so that a missing archive does not show only after the build.
+file(CONFIGURE OUTPUT archives_trial.cc CONTENT "int main() {}\n")
+add_executable(archives-trial EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/archives_trial.cc)
+target_link_libraries(archives-trial archives -static -Wl,-u,SSL_new,-u,RAND_bytes,-u,libssh2_init,-u,grpc_init)
 
 # assay_dependency(NAME library...): these libraries, or the archives in a PORTABLE program.
 function(assay_dependency name)

@@ -109,7 +109,7 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
     spec.cwd = node.folder;
     spec.log_path = node.folder + "/etcd.log";
     spec.env = {{"NO_PROXY", "*"}};  // between peers
-    spec.argv = without_own_environment();
+    spec.argv = without_etcd_variables();
     if (settings_.verify && spec.argv.empty()) spec.argv = {"env"};
     if (settings_.verify) spec.argv.emplace_back("ETCD_VERIFY=all");
     const std::string client = url(node, node.client_port);
@@ -188,19 +188,6 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
       if (!layout.removed.contains(node.index))
         list += (list.empty() ? "" : ",") + node.name + "=" + url(node, node.peer_port);
     return list;
-  }
-  // etcd refuses to start where a variable and an option say the same thing.
-  static std::vector<std::string> without_own_environment() {
-    std::vector<std::string> argv;
-    for (char** entry = environ; *entry != nullptr; ++entry) {
-      const std::string text = *entry;
-      const std::string name = text.substr(0, text.find('='));
-      // This one is a user's consent.
-      if (!name.starts_with("ETCD_") || name == "ETCD_UNSUPPORTED_ARCH") continue;
-      if (argv.empty()) argv.emplace_back("env");
-      argv.insert(argv.end(), {"-u", name});
-    }
-    return argv;
   }
 
   Settings settings_;

@@ -1,5 +1,7 @@
 #include "targets/adapters/etcd/etcd_actions.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
@@ -21,6 +23,21 @@ Callback<void> with_evidence(std::string evidence, Callback<std::string> done) {
 }
 
 }  // namespace
+
+std::vector<std::string> without_etcd_variables(const std::vector<std::string>& command) {
+  std::vector<std::string> argv;
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string text = *entry;
+    const std::string name = text.substr(0, text.find('='));
+    const bool is_theirs =
+        name.starts_with("ETCD_") || name.starts_with("ETCDCTL_") || name.starts_with("ETCDUTL_");
+    if (!is_theirs || name == "ETCD_UNSUPPORTED_ARCH") continue;  // that one is a user's consent
+    if (argv.empty()) argv.emplace_back("env");
+    argv.insert(argv.end(), {"-u", name});
+  }
+  argv.insert(argv.end(), command.begin(), command.end());
+  return argv;
+}
 
 const EtcdActions::Action EtcdActions::kActions[] = {
     {"transfer", "the leader hands over to another voter", "leader", &EtcdActions::transfer},
@@ -53,19 +70,20 @@ FaultCommands EtcdActions::backup_commands(const Layout& layout, const NodeInfo&
   const std::string file = backup_folder(node, layout.backup) + "/snapshot.db";
   // It would wait for ever for a member that is down.
   const CommandSpec save{
-      .argv = {tool("etcdctl"), "--endpoints=" + endpoint(node.address, node.client_port),
-               fmt::format("--command-timeout={}ms", to_ms(copy_timeout(layout))), "snapshot",
-               "save", file},
+      .argv = without_etcd_variables(
+          {tool("etcdctl"), "--endpoints=" + endpoint(node.address, node.client_port),
+           fmt::format("--command-timeout={}ms", to_ms(copy_timeout(layout))), "snapshot", "save",
+           file}),
       .env = {{"NO_PROXY", "*"}},
       .cwd = node.folder,
       .deadline = CommandSpec{}.deadline + layout.data_time};
-  const CommandSpec restore{
-      .argv = {tool(tool("etcdutl").empty() ? "etcdctl" : "etcdutl"), "snapshot", "restore", file,
-               "--name=" + node.name, "--data-dir=data/etcd",
-               fmt::format("--initial-cluster={}", fmt::join(members, ",")),
-               "--initial-advertise-peer-urls=" + peer_url(node)},
-      .cwd = node.folder,
-      .deadline = seconds(600)};
+  const CommandSpec restore{.argv = without_etcd_variables(
+                                {tool(tool("etcdutl").empty() ? "etcdctl" : "etcdutl"), "snapshot",
+                                 "restore", file, "--name=" + node.name, "--data-dir=data/etcd",
+                                 fmt::format("--initial-cluster={}", fmt::join(members, ",")),
+                                 "--initial-advertise-peer-urls=" + peer_url(node)}),
+                            .cwd = node.folder,
+                            .deadline = seconds(600)};
   return {.begin = save, .may_exit = false, .is_action = true, .restore = {restore}};
 }
 

@@ -6,6 +6,10 @@
 
 namespace assay {
 
+// etcd and its tools refuse to run where a variable and an option
+// say the same thing.
+std::vector<std::string> without_etcd_variables(const std::vector<std::string>& command = {});
+
 class EtcdActions : public CustomFaults {
  public:
   EtcdActions(std::shared_ptr<KvAccess> access, Nanos election_timeout, Rng rng, std::string server)

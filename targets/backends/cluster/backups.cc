@@ -9,6 +9,10 @@ namespace {
 constexpr Nanos kCopyTimeMax = seconds(1800);
 constexpr int64_t kCopyPieceBytes = 256 << 10;
 
+// BusyBox's tar has no option for sparse files.
+constexpr const char* kPackBackup =
+    R"([ -e "$1.tar" ] || tar -C "$1" -czSf "$1.tar" . 2>/dev/null || tar -C "$1" -czf "$1.tar" .)";
+
 // In the node's folder, with the backup's directory as $1.
 CommandSpec backup_script(const char* script, const NodeInfo& node, int number) {
   return {.argv = {"sh", "-ec", script, "sh", backup_folder(node, number)},
@@ -38,8 +42,8 @@ FaultCommands ClusterState::backup_commands(const std::string& kind, int node, i
 
 void ClusterState::make_backup_folder(int node, int number, const Callback<void>& done) {
   run(node,
-      {backup_script(R"(umask 022; mkdir -p "$1"; chown --reference=. "$1")", layout.nodes[node],
-                     number)},
+      {backup_script(R"sh(umask 022; mkdir -p "$1"; chown "$(stat -c %u:%g .)" "$1")sh",
+                     layout.nodes[node], number)},
       done);
 }
 
@@ -63,19 +67,16 @@ void ClusterState::copy_backup(int from, int to, int number, const Callback<void
     return run(to, {copy}, done);
   }
   const auto self = shared_from_this();
-  run_in_turn(
-      {[=](const auto& next) {
-         self->run(
-             from,
-             {backup_script(R"([ -e "$1.tar" ] || tar -C "$1" -czSf "$1.tar" .)", source, number)},
-             next);
-       },
-       [=](const auto& next) { self->make_backup_folder(to, number, next); },
-       [=](const auto& next) { self->send_archive(from, to, number, 0, next); },
-       [=](const auto& next) {
-         self->run(to, {backup_script(R"(tar -C "$1" -xzpf "$1.tar")", goal, number)}, next);
-       }},
-      done);
+  run_in_turn({[=](const auto& next) {
+                 self->run(from, {backup_script(kPackBackup, source, number)}, next);
+               },
+               [=](const auto& next) { self->make_backup_folder(to, number, next); },
+               [=](const auto& next) { self->send_archive(from, to, number, 0, next); },
+               [=](const auto& next) {
+                 self->run(to, {backup_script(R"(tar -C "$1" -xzpf "$1.tar")", goal, number)},
+                           next);
+               }},
+              done);
 }
 
 void ClusterState::send_archive(int from, int to, int number, int64_t offset,

@@ -349,7 +349,8 @@ class Command : public std::enable_shared_from_this<Command> {
     if (channel_ && !session_->broken()) libssh2_channel_free(channel_);
   }
 
-  void open(Nanos patience, std::function<void()> then) {
+  void open(Nanos patience, std::function<void()> then, int refusals = 0) {
+    constexpr int kRefusalsMax = 20;
     const std::string late = session_->where() + " did not start a command within " + format_duration(patience);
     const Nanos asked = session_->loop().now();
     session_->attempt(
@@ -359,7 +360,12 @@ class Command : public std::enable_shared_from_this<Command> {
           if (!self->channel_) self->channel_ = libssh2_channel_open_session(ssh);
           return self->channel_ ? 0 : libssh2_session_last_errno(ssh);
         },
-        [self = shared_from_this(), patience, late, asked, then = std::move(then)](int rc) {
+        [self = shared_from_this(), patience, late, asked, refusals, then = std::move(then)](int rc) {
+          // The server may still count a channel that has just closed against MaxSessions.
+          if (rc == LIBSSH2_ERROR_CHANNEL_FAILURE && refusals < kRefusalsMax)
+            return self->session_->loop().at(self->session_->loop().now() + milliseconds(50), [=] {
+              if (!self->session_->broken()) self->open(patience, then, refusals + 1);
+            });
           if (rc != 0) return self->session_->fail(self->session_->where() + " failed to open a channel: " + self->session_->last_error());
           self->output_.round_trip = self->session_->loop().now() - asked;
           self->session_->attempt(
