@@ -10,6 +10,7 @@
 #include "checkers/history/claimed.h"
 #include "checkers/history/unfinished.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/leased_reads.h"
 #include "checkers/root_cause.h"
 #include "checkers/selection.h"
 #include "checkers/words.h"
@@ -123,7 +124,8 @@ Result<Verdict> check_history(const History& history, const std::vector<std::str
     }
   }
   std::vector<Verdict> verdicts;
-  const auto take = [&](Verdict verdict, bool may_be_vacuous) {
+  const auto take = [&](const Checker& checker, Verdict verdict, bool may_be_vacuous) {
+    verdict = excuse_leased_reads(history, checker, budget, std::move(verdict));
     if (may_be_vacuous && verdict.word() == Word::kVacuous) {
       run.facts.emplace_back(fact::kNotTested, verdict.name + ": " + verdict.reason);
     } else {
@@ -131,10 +133,10 @@ Result<Verdict> check_history(const History& history, const std::vector<std::str
     }
   };
   for (const Checker* checker : selection->required) {
-    take(proof ? checker->check_and_prove(history, budget, *proof) : checker->check(history, budget),
+    take(*checker, proof ? checker->check_and_prove(history, budget, *proof) : checker->check(history, budget),
          std::ranges::count(selection->optional, checker) > 0);
   }
-  for (const Checker* checker : selection->extra) take(checker->check(history, budget), true);
+  for (const Checker* checker : selection->extra) take(*checker, checker->check(history, budget), true);
   std::stable_partition(verdicts.begin(), verdicts.end(), names_root_cause);
   // What a soak went past must not hide what ended it.
   std::stable_partition(verdicts.begin(), verdicts.end(),

@@ -13,6 +13,7 @@
   X(counter)              \
   X(set_elements)         \
   X(unique_ids)           \
+  X(ttl)                  \
   X(echo)                 \
   X(long_fork)            \
   X(log)                  \

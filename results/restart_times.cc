@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/cluster/demand.h"
+#include "checkers/history/routing.h"
 #include "checkers/history/topology.h"
 
 namespace assay {
@@ -12,9 +13,10 @@ namespace {
 constexpr Nanos kSamplingDelay = milliseconds(250);
 
 Nanos first_answer_of(const History& history, Symbol node, Nanos from, Nanos until) {
+  const Routing routing(history.header());
   for (size_t id = 0; id < history.size() && history[id].invoke_time() < until; ++id)
     if (const Operation op = history[id];
-        op.invoke_time() >= from && op.node() == node &&
+        op.invoke_time() >= from && routing.contact(op) == node &&
         (demand::was_decided(op) || op.error_class().text() == "not-leader"))
       until = std::min(until, op.return_time());
   return until;

@@ -6,6 +6,7 @@
 #include "checkers/cluster/demand.h"
 #include "checkers/history/claimed.h"
 #include "checkers/history/fault_traits.h"
+#include "checkers/history/routing.h"
 
 namespace assay {
 namespace {
@@ -42,7 +43,7 @@ std::vector<Symbol> leaders_before(const std::vector<StatusSample>& samples, Nan
 
 // `acks` are ordered by completion. Without probes only time in which `clients` waited counts.
 std::optional<Measurement> longest_write_gap(const std::vector<Operation>& acks,
-                                             const FaultInterval& fault,
+                                             const Routing& routing, const FaultInterval& fault,
                                              const std::vector<Symbol>& majority,
                                              const std::optional<demand::Load>& clients) {
   std::optional<demand::Demand> waiting;
@@ -56,7 +57,9 @@ std::optional<Measurement> longest_write_gap(const std::vector<Operation>& acks,
   for (auto ack = std::ranges::lower_bound(acks, fault.asked, {}, &Operation::return_time);
        ack != acks.end() && ack->return_time() <= fault.end; ++ack) {
     // What an isolated node acknowledges is no sign of a failover.
-    if (ack->return_time() > fault.begin && std::ranges::count(majority, ack->node()) == 0)
+    if (const Symbol node = routing.contact(*ack); ack->return_time() > fault.begin &&
+                                                   !node.empty() &&
+                                                   std::ranges::count(majority, node) == 0)
       continue;
     longest = std::max(longest, length(last, ack->return_time()));
     last = ack->return_time();
@@ -138,7 +141,7 @@ std::vector<WriteGap> measure_write_gaps(const History& history, Nanos load_end)
     single_leader |= leaders.size() == 1;
     // A second leader left over from an earlier fault would pass for an instant failover.
     if (majority.empty() || (single_leader && leaders.size() > 1)) continue;
-    const auto gap = longest_write_gap(acks, fault, majority, clients);
+    const auto gap = longest_write_gap(acks, Routing(history.header()), fault, majority, clients);
     if (!gap) continue;
     gaps.push_back(
         {fault.kind, leaders.size() == 1 && std::ranges::count(majority, leaders[0]) == 0, *gap});

@@ -42,6 +42,14 @@ Op long_fork_step(Symbol key, int64_t index) {
       Value::array(std::move(steps)));
 }
 
+constexpr Nanos kKeyLifeMax = seconds(8);  // outlasts a catch-up and a failover
+
+// Short lives end while the next put is under way. A key keeps a long one only once it is retired.
+Value value_with_life(int64_t index, Rng& rng) {
+  const int64_t lives_ms[] = {0, 0, 0, 10, 30, 100, to_ms(kKeyLifeMax), to_ms(kKeyLifeMax)};
+  return Value::pair(index, lives_ms[rng.below(std::size(lives_ms))]);
+}
+
 }  // namespace
 
 std::vector<OwnWorkloadDesign> stock_workloads(Replicas replicas) {
@@ -79,7 +87,24 @@ std::vector<OwnWorkloadDesign> stock_workloads(Replicas replicas) {
        .draw = [](const DrawRequest& at) { return std::vector{long_fork_step(at.key, at.index)}; },
        .look = [](Symbol key) { return long_fork_step(key, 0); },
        .checker = "long-fork",
-       .header = {{model, "long-fork"}}}};
+       .header = {{model, "long-fork"}}},
+      {.name = "ttl",
+       .summary = "put values with a time to live, and read them",
+       .ops = {f::put_ttl, f::read},
+       .draw =
+           [](const DrawRequest& at) {
+             return std::vector{at.rng.chance(2, 3)
+                                    ? OwnCall{f::read, false}.with()
+                                    : OwnCall{f::put_ttl}.with(value_with_life(at.index, at.rng))};
+           },
+       .look =
+           [](Symbol) {
+             return OwnCall{f::read, false}.with();
+           },
+       .checker = "ttl",
+       .header = {{model, "ttl"}},
+       .key_life = kKeyLifeMax,
+       .yields_its_name = true}};
 }
 
 }  // namespace assay

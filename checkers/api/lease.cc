@@ -10,6 +10,7 @@
 #include "checkers/anomalies.h"
 #include "checkers/api/api_variants.h"
 #include "checkers/api/calls.h"
+#include "checkers/disturbances.h"
 #include "checkers/findings.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/rules.h"
@@ -19,47 +20,14 @@
 namespace assay::api {
 namespace {
 
-constexpr int64_t kClockTolerancePercent = 10;
 // On top of twice the time to live. Stores look for expired leases only now and then.
 constexpr Nanos kExpiryGrace = seconds(5);
-constexpr int64_t kTtlMsMax = int64_t{1} << 40;
 constexpr size_t kListedLeases = 3;
 
 struct LeaseFlaw {
   std::string_view variant;
   std::vector<Operation> operations;  // the last shows it
   std::string sentence;
-};
-
-// Times at which a store's clocks or timers cannot be trusted.
-class Disturbances {
- public:
-  explicit Disturbances(const History& history) : faults_(outages(history)) {
-    for (const HostStall& stall : host_stalls(history, seconds(1))) moments_.push_back(stall.end);
-    std::map<Symbol, std::pair<int64_t, Symbol>> last;
-    for (const StatusSample& sample : status_samples(history)) {
-      const std::pair view(sample.term, sample.leader);
-      if (std::exchange(last[sample.node], view) != view) moments_.push_back(sample.time);
-    }
-  }
-
-  bool skews_clocks(Nanos from, Nanos to) const {
-    return std::ranges::any_of(faults_, [&](const FaultInterval& fault) {
-      return fault.effect == FaultEffect::kClock && fault.asked <= to && fault.healed_at >= from;
-    });
-  }
-  // A new leader may start every lease's time again.
-  bool any(Nanos from, Nanos to) const {
-    const auto overlaps = [&](const FaultInterval& fault) {
-      return fault.asked <= to && fault.healed_at >= from;
-    };
-    return std::ranges::any_of(faults_, overlaps) ||
-           std::ranges::any_of(moments_, [&](Nanos time) { return time >= from && time <= to; });
-  }
-
- private:
-  const std::vector<FaultInterval> faults_;
-  std::vector<Nanos> moments_;
 };
 
 // What happened under one prefix.

@@ -52,6 +52,7 @@ class ProgressCheck {
     audit_operations();
     audit_final_reads();
     if (has_evidence_rules(header_)) audit_error_rates();
+    report_stuck_clients(history_, verdict_);
     if (has_claim_rules(header_)) count_errors(history_, requests_, audit_begin_, verdict_);
     verdict_.facts.emplace_back("threshold gap_ms_max", std::to_string(to_ms(gap_max_)));
     if (verdict_.progress > Progress::kOk) return std::move(verdict_);

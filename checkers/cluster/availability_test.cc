@@ -244,5 +244,23 @@ TEST(Incidents, AreErrorsAfterTheRecoveryAndFailuresOfTheClient) {
   EXPECT_EQ(seen(5, "client-ended", R"(,"spec":{})"), Incidents{}) << "a run under earlier rules";
 }
 
+TEST(Availability, AStoreMayClaimToFailOverFromABrokenDisk) {
+  const Script script = led_by("n1", failing(2, 20, kAll, {"write", "cas"}))
+                            .fault("disk-error", 2000, 20'000, hits("n1"));
+  EXPECT_EQ(checked(script).word(), kValid);
+  EXPECT_EQ(checked(script, R"(,"claims":{"disk-failover":true})").word(), kBlocked);
+}
+
+TEST(Availability, AStuckClientExplainsOnlyTheOutageThatItWasFoundIn) {
+  const auto word = [](int64_t from, int64_t to) {
+    return checked(failing(from, to).observe(9900, "stuck-client",
+                                             R"({"node":"n1","span":8000000000})"))
+        .word();
+  };
+  EXPECT_EQ(word(2, 10), kUnknown);
+  EXPECT_EQ(word(2, 20), kBlocked);
+  EXPECT_EQ(word(12, 20), kBlocked);
+}
+
 }  // namespace
 }  // namespace assay::availability_test

@@ -8,10 +8,9 @@
 
 #include "checkers/facts.h"
 #include "checkers/history/claimed.h"
-#include "checkers/history/message_calls.h"
-#include "checkers/history/own_calls.h"
+#include "checkers/history/op_classes.h"
+#include "checkers/history/routing.h"
 #include "checkers/history/topology.h"
-#include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -90,16 +89,14 @@ class Exposure : public Checker {
     const Elections elections = elections_of(history);
     const std::vector<FaultInterval> faults = fault_intervals(history);
     const std::vector<CutOff> cuts = cuts_of(history.header(), faults);
+    const Routing routing(history.header());
     int64_t cut_off = 0, deposed = 0, either = 0, unknown = 0;
     for (size_t id = 0; id < history.size(); ++id) {
       const Operation operation = history[id];
-      const bool only_reads = operation.f() == f::read || operation.f() == f::log_poll ||
-                              declares_change(operation.invoke_extra()) == false ||
-                              (is_multi_step(operation.f()) && !has_write_step(operation.argument()));
-      if (!only_reads) {
+      if (!op_class::looks_up(operation)) {
         unknown += operation.type() == OpType::kInfo;
-      } else if (operation.type() == OpType::kOk && !operation.node().empty()) {
-        const bool isolated = was_cut_off(cuts, operation), former = was_deposed(elections, operation);
+      } else if (const Symbol node = routing.contact(operation); operation.type() == OpType::kOk && !node.empty()) {
+        const bool isolated = was_cut_off(cuts, operation, node), former = was_deposed(elections, operation, node);
         cut_off += isolated;
         deposed += former;
         either += isolated || former;
@@ -148,17 +145,16 @@ class Exposure : public Checker {
     }
   }
   // Inside the certain interval of a cut, on a node that is not of the majority.
-  static bool was_cut_off(const std::vector<CutOff>& cuts, const Operation& operation) {
+  static bool was_cut_off(const std::vector<CutOff>& cuts, const Operation& operation, Symbol node) {
     return std::any_of(cuts.begin(), cuts.end(), [&](const CutOff& cut) {
       return operation.invoke_time() >= cut.begin && operation.return_time() <= cut.end &&
-             std::find(cut.majority.begin(), cut.majority.end(), operation.node()) ==
-                 cut.majority.end();
+             std::find(cut.majority.begin(), cut.majority.end(), node) == cut.majority.end();
     });
   }
-  static bool was_deposed(const Elections& elections, const Operation& operation) {
+  static bool was_deposed(const Elections& elections, const Operation& operation, Symbol node) {
     return std::any_of(
         elections.deposed.begin(), elections.deposed.end(), [&](const Deposed& deposed) {
-          return deposed.node == operation.node() && operation.invoke_time() >= deposed.at &&
+          return deposed.node == node && operation.invoke_time() >= deposed.at &&
                  operation.invoke_time() <= deposed.at + kDeposed &&
                  operation.return_time() <= deposed.until;
         });

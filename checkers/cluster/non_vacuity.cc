@@ -35,6 +35,7 @@
 #include "checkers/history/message_calls.h"
 #include "checkers/history/owed.h"
 #include "checkers/history/own_calls.h"
+#include "checkers/history/routing.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
@@ -373,7 +374,7 @@ class Audit {
                      operation.return_time() - invoked >= kSlow;
       if (operation.type() != OpType::kOk) continue;
       const Nanos returned = operation.return_time();
-      if (invoked >= fault.begin && returned <= fault.end && contains(members, operation.node())) {
+      if (invoked >= fault.begin && returned <= fault.end && contains(members, routing_.contact(operation))) {
         ++effect.ok_under_fault;
       }
       if (returned > fault.healed_at && returned <= after_end) ++effect.ok_after_heal;
@@ -471,6 +472,7 @@ class Audit {
   const std::vector<FaultInterval> faults_;
   const std::vector<StatusSample> samples_;
   const std::vector<ClockOffset> clocks_;
+  const Routing routing_{header_};
   const ClusterTimeline timeline_ = cluster_timeline(history_);
   const std::vector<OwedSpan> owed_ = owed(header_, Topology(header_), timeline_, OwedService::kReads);
   // A cluster that has restarted must elect first.

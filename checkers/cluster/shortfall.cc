@@ -7,6 +7,7 @@
 #include "checkers/cluster/host_trouble.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/requests.h"
+#include "checkers/cluster/stuck_client.h"
 #include "checkers/facts.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/formatting.h"
@@ -84,7 +85,22 @@ void set_aside(Excuse excuse, Nanos begin, Verdict& verdict) {
   verdict.excuses.push_back(std::move(excuse));
 }
 
+std::string evidence_of(const StuckClient& stuck) {
+  return fmt::format(
+      "the client is at fault, not the store: its program on {} was stuck ({}), and a newly "
+      "started one was served at {}",
+      stuck.node, stuck.error, format_point(stuck.time));
+}
+
 }  // namespace
+
+void report_stuck_clients(const History& history, Verdict& verdict) {
+  for (const StuckClient& stuck : stuck_clients(history))
+    if (std::ranges::count(verdict.excuses, evidence_of(stuck), &Excuse::evidence) == 0)
+      set_aside({ExcuseCause::kClient, fmt::format("{} kept failing {}", stuck.node, stuck.kind),
+                 evidence_of(stuck)},
+                stuck.time - stuck.span, verdict);
+}
 
 void report_shortfall(const History& history, const Shortfall& shortfall, Verdict& verdict) {
   const auto& [what, begin, end, nodes, kind] = shortfall;
@@ -92,8 +108,13 @@ void report_shortfall(const History& history, const Shortfall& shortfall, Verdic
     return set_aside({ExcuseCause::kHost, what, trouble}, begin, verdict);
   if (const std::string said = broken_clients(history, begin, end, kind); !said.empty())
     return set_aside({ExcuseCause::kClient, what, said}, begin, verdict);
+  const Nanos allowed = gap_max_of(history.header());
+  for (const StuckClient& stuck : stuck_clients(history))
+    if (const Nanos since = stuck.time - stuck.span;
+        since <= std::min(end, begin + allowed) && end - allowed <= stuck.time)
+      return set_aside({ExcuseCause::kClient, what, evidence_of(stuck)}, begin, verdict);
   worsen_progress(Progress::kBlocked, what, verdict);
-  const Anomaly anomaly{.begin = begin, .end = std::min(end, begin + gap_max_of(history.header()))};
+  const Anomaly anomaly{.begin = begin, .end = std::min(end, begin + allowed)};
   if (nodes.empty()) verdict.anomalies.push_back(anomaly);
   for (const std::string& node : nodes) verdict.anomalies.emplace_back(anomaly).nodes = {node};
 }

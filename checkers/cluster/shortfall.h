@@ -33,4 +33,7 @@ void advise_on_slow_return(const History& history, Symbol node, Verdict& verdict
 
 Excuse backoff_excuse(const std::string& observation, const FaultInterval& backoff);
 
+// Those that have explained no shortfall of this verdict yet.
+void report_stuck_clients(const History& history, Verdict& verdict);
+
 }  // namespace assay

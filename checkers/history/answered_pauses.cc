@@ -4,6 +4,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
+#include "checkers/history/routing.h"
 
 namespace assay {
 namespace {
@@ -44,18 +45,19 @@ bool may_run_again(const History& history, const FaultInterval& pause, Symbol vi
 
 void discount_if_answered(const History& history, FaultInterval& pause) {
   std::vector<Symbol> stopped = pause.victims;
+  const Routing routing(history.header());
   for (size_t id = first_invoked_after(history, pause.begin); id < history.size(); ++id) {
     const Operation op = history[id];
     if (op.invoke_time() >= pause.end) return;
     if (!needed_the_server(op) || op.return_time() >= pause.end) continue;
-    if (std::erase(stopped, op.node()) == 0 ||
-        may_run_again(history, pause, op.node(), op.return_time()))
+    const Symbol node = routing.contact(op);
+    if (std::erase(stopped, node) == 0 || may_run_again(history, pause, node, op.return_time()))
       continue;
     pause.bit = false;
     pause.evidence = fmt::format(
         "{} served a request at {} while it was paused: its server may have detached, or the "
-        "client may use another node",
-        op.node().text(), format_point(op.return_time()));
+        "client may use another node (claims.routing)",
+        node.text(), format_point(op.return_time()));
     return;
   }
 }

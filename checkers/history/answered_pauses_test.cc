@@ -43,6 +43,17 @@ TEST(AnsweredPauses, NeedAnAnswerThatOnlyThePausedServerCouldGive) {
           .bit);
 }
 
+TEST(AnsweredPauses, AClientThatRoutesSaysWhoAnswered) {
+  const auto bites = [](const char* asked, const char* more) {
+    return first_fault(pause_of_n1().op(1500, 1600, "read", asked, "ok", more),
+                       R"({"rules":4,"nodes":["n1","n2"],"claims":{"routing":true}})")
+        .bit;
+  };
+  EXPECT_TRUE(bites("n1", "served_by=n2"));
+  EXPECT_TRUE(bites("n1", ""));
+  EXPECT_FALSE(bites("n2", "served_by=n1"));
+}
+
 TEST(AnsweredPauses, AVictimMayBeResumedBeforeTheOthers) {
   const History history = history_of(R"(
     nemesis info start-pause null time=1s

@@ -14,6 +14,11 @@ inline const Symbol load{"load"};            // value: [[key, value] ...], as in
 inline const Symbol list_view{"list-view"};  // as list; the invocation's value names the view
 }  // namespace f
 
+// For a view that is an index of values.
+inline Op look_up_value(const std::string& view, const Value& value) {
+  return {.f = f::list_view, .value = view, .extra = Value::object({{Symbol("equals"), value}})};
+}
+
 inline bool is_fill_call(Symbol op) { return op == f::load || op == f::list_view; }
 
 inline constexpr std::string_view kFillLine = "fill", kCopyLine = "copy",

@@ -24,6 +24,13 @@ inline bool writes(const Op& op) {
   return is_multi_step(op.f) ? has_write_step(op.value) : always_writes(op.f);
 }
 
+// It returns the state of some keys, and changes nothing.
+inline bool looks_up(const Operation& op) {
+  return op.f() == f::read || op.f() == f::log_poll ||
+         declares_change(op.invoke_extra()) == false ||
+         (is_multi_step(op.f()) && !has_write_step(op.argument()));
+}
+
 inline bool decides(OpType type, std::string_view error) {
   return type == OpType::kOk ||
          (type == OpType::kFail && (error.empty() || error == "conflict" || error == "mismatch" ||

@@ -120,7 +120,10 @@ class ClusterMoment {
   // A custom fault that declares no effect may do anything to its victims.
   bool degrades(const FaultInterval& fault) const {
     if (fault.of_links()) return !fault.delayed.empty() || !fault.faulty.empty();
-    return fault.effect == FaultEffect::kOther || traits_of(header_, fault.kind).degrades;
+    static constexpr ClaimReader<"disk_failover"> kDiskFailover;
+    const FaultTraits traits = traits_of(header_, fault.kind);
+    return fault.effect == FaultEffect::kOther ||
+           (traits.degrades && !(traits.fails_calls() && kDiskFailover(header_.raw)));
   }
 
   // Consensus protocols promise no election while an unhealthy node still reaches the quorum.

@@ -12,6 +12,7 @@ namespace assay {
 namespace f {
 inline const Symbol read_set{"read-set"}, increment{"increment"}, read_counter{"read-counter"};
 inline const Symbol transfer{"transfer"}, read_balances{"read-balances"}, generate{"generate"};
+inline const Symbol put_ttl{"put-ttl"};
 }  // namespace f
 
 // What descriptions and the client protocol know of the calls of the stock workloads.
@@ -23,7 +24,7 @@ struct StockCall {
 inline constexpr StockCall kStockCalls[] = {
     {"add", false, true},         {"read-set", true, true},  {"increment", false, true},
     {"read-counter", true, true}, {"transfer", false, true}, {"read-balances", true, true},
-    {"generate", true, true}};
+    {"generate", true, true},     {"put-ttl", false, false}};
 
 // All flags are false for any other operation.
 inline StockCall stock_call(Symbol op) {

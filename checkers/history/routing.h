@@ -23,6 +23,8 @@ class Routing {
 
   // The node that certainly took the request; empty if that is not known.
   Symbol receiver(const Operation& op) const;
+  // The node that the client itself was talking to in the end, which may be a router; likewise.
+  Symbol contact(const Operation& op) const { return clients_route_ ? receiver(op) : op.node(); }
   // Whether a stale read may have come from another replica than that node.
   bool hides_replica(const Operation& op) const;
   // The group of each operation's shard, or -1. A response that names none, such as a timeout,

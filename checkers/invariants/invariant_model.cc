@@ -43,7 +43,9 @@ constexpr InvariantModelInfo kInvariantModels[] = {
     {InvariantModel::kQueue, "queue", "each enqueued message is delivered at most once", "enqueue",
      "a message", "a message", "dequeue"},
     {InvariantModel::kTotalQueue, "total-queue", "each enqueued message is delivered at least once",
-     "enqueue", "a message", "a message", "dequeue"}};
+     "enqueue", "a message", "a message", "dequeue"},
+    {InvariantModel::kTtl, "ttl", "a key lasts for its time to live, and not much longer",
+     "put-ttl", "[a new value, milliseconds to live]", "a value"}};
 
 const InvariantModelInfo& info_of(InvariantModel model) {
   return *std::ranges::find(kInvariantModels, model, &InvariantModelInfo::model);

@@ -25,7 +25,8 @@ enum class InvariantModel : uint8_t {
   kLongFork,
   kLog,
   kQueue,
-  kTotalQueue
+  kTotalQueue,
+  kTtl
 };
 
 struct InvariantModelInfo {

@@ -1,4 +1,4 @@
-// Plants errors in the sets, counters, banks and IDs of the stock workloads.
+// Plants errors in the sets, counters, banks, IDs and expiring keys of the stock workloads.
 #include <algorithm>
 
 #include "checkers/history/own_calls.h"
@@ -95,6 +95,8 @@ void plant_in_stock_calls(Planter& planter) {
         planter.offer(kDuplicate, [&] { return with_result(read, previous.result()); });
       if (call == f::read_set && read.result().is_array())
         plant_in_set(planter, key, read, previous);
+      if (call == f::read)
+        planter.offer(kUnwrittenValue, [&] { return with_result(read, kUnwritten); });
       if (call == f::read_counter) plant_in_counter(planter, key, read, previous);
       if (call == f::read_balances && read.result().is_object()) plant_in_bank(planter, read);
     }

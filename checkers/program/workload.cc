@@ -31,6 +31,21 @@ Value as_program_sees(const Operation& op, const ProgramTraits& traits) {
   return Value::object(std::move(members));
 }
 
+// In seconds of the run. Null for an end that never came.
+Value seconds_of(Nanos time) { return time == kNever ? Value() : Value(to_seconds(time)); }
+
+Value faults_as_program_sees(const History& history) {
+  Value::Array faults;
+  for (const FaultInterval& fault : outages(history))
+    faults.push_back(Value::object(
+        {{Symbol("kind"), fault.kind},
+         {Symbol("effect"), to_string(fault.effect)},
+         {Symbol("nodes"), Value::array({fault.victims.begin(), fault.victims.end()})},
+         {Symbol("start_time"), seconds_of(fault.asked)},
+         {Symbol("end_time"), seconds_of(fault.healed_at)}}));
+  return Value::array(std::move(faults));
+}
+
 class ProgramCheck {
  public:
   ProgramCheck(const History& history, const Budget& budget)
@@ -80,9 +95,18 @@ class ProgramCheck {
   }
 
   std::optional<Finding> check_key(const History& history, const linearizable::PartGroup& key) {
-    Value::Array ops;
-    for (const uint32_t id : key.ids) ops.push_back(as_program_sees(history[id], traits_));
-    const Value::Object request{{Symbol("history"), Value::array(std::move(ops))}};
+    // The times stand apart, because released libraries refuse further members in an operation.
+    Value::Array ops, times;
+    for (const uint32_t id : key.ids) {
+      const Operation op = history[id];
+      ops.push_back(as_program_sees(op, traits_));
+      times.push_back(
+          Value::pair(seconds_of(op.invoke_time()),
+                      seconds_of(op.type() == OpType::kInfo ? kNever : op.return_time())));
+    }
+    const Value::Object request{{Symbol("history"), Value::array(std::move(ops))},
+                                {Symbol("times"), Value::array(std::move(times))},
+                                {Symbol("faults"), faults_}};
     const auto ask = [&] {
       return answer_or_abandon(program_.ask("check", request, WorkloadProgram::Effort::kLarge));
     };
@@ -143,6 +167,7 @@ class ProgramCheck {
   const ProgramTraits& traits_;
   const History& history_;
   const Budget& budget_;
+  const Value faults_ = faults_as_program_sees(history_);
 };
 
 Verdict check_with_program(const History& history, const Budget& budget) {

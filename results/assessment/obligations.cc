@@ -92,12 +92,13 @@ Obligation demands_of(Guarantee guarantee, const Claims& claims) {
       return needs({"convergence", "member-agreement/convergence"}, {kPartition, kCrash});
     case Guarantee::kNoSplitBrain:
       return needs(durability, {kPartition, kCrash, kPowerLoss});
-    case Guarantee::kLinearizableReads:
-      if (!has_single_keys(claims))
-        return needs({has_log(claims) ? "log" : "isolation"}, {kPartition, kPause, kCrash});
-      if (claims_op(claims, f::api_write))
-        return needs({"linearizable", "version-order", "api"}, {kPartition, kPause, kCrash});
-      return needs({"linearizable", "version-order"}, {kPartition, kPause, kCrash});
+    case Guarantee::kLinearizableReads: {
+      std::set<std::string> checks{"linearizable", "version-order"};
+      if (claims_op(claims, f::api_write)) checks.emplace("api");
+      if (!has_single_keys(claims)) checks = {has_log(claims) ? "log" : "isolation"};
+      return claims.leased_reads ? needs(checks, {kPartition, kCrash}, "under a lease")
+                                 : needs(checks, {kPartition, kPause, kCrash});
+    }
     case Guarantee::kQuorumWrites:
       durability.emplace("minority-silence/changes");
       return needs(durability, {kPartition, kCrash, kPowerLoss});

@@ -25,6 +25,8 @@ type Workload[State any] struct {
 	Step func(state State, f string, value json.RawMessage) []Step[State]
 	// Check gets the operations of one key in order of invocation, and returns nil if they are right.
 	Check func(history []Op) *Violation
+	// CheckWithFaults is used instead of Check, and also gets the faults of the whole history.
+	CheckWithFaults func(history []Op, faults []Fault) *Violation
 
 	// NextAfter also gets the earlier calls of its client on the key, except those that failed.
 	NextAfter func(random *rand.Rand, index int, earlier []*Call) (string, any)
@@ -65,6 +67,24 @@ type Op struct {
 	Start, End    int64  // End is math.MaxInt64 for an unknown outcome
 	Final         bool   // it belongs to the reads after the last fault
 	Key           string // only if the keys are shared
+	// In seconds, whereas Start and End are positions. EndTime is infinite for an unknown outcome.
+	StartTime, EndTime float64
+}
+
+// Fault lasts from when it was asked for until it was healed, on the clock of Op.StartTime.
+type Fault struct {
+	Kind, Effect string
+	Nodes        []string
+	StartTime    float64 `json:"start_time"`
+	EndTime      float64 `json:"-"`
+}
+
+// Null stands for an end that never came.
+func orNever(seconds *float64) float64 {
+	if seconds == nil {
+		return math.Inf(1)
+	}
+	return *seconds
 }
 
 // Violation is a sentence, and the operations that show it.
@@ -93,6 +113,11 @@ type question struct {
 	Calls, Earlier             []*Call
 	Steps, Operations          integers
 	History                    []Op
+	Times                      [][2]*float64
+	Faults                     []struct {
+		Fault
+		Healed *float64 `json:"end_time"`
+	}
 }
 
 // They are never negative, and so many that reflection would take most of the time.
@@ -167,8 +192,8 @@ func (s *server[State]) answer(asked question) Members {
 }
 
 func (w Workload[State]) describe(question) Members {
-	return Members{"step": w.Step != nil || w.NextStates != nil, "check": w.Check != nil,
-		"handles": true, "search": true, "sees_results": w.NextStates != nil,
+	return Members{"step": w.Step != nil || w.NextStates != nil, "handles": true,
+		"check": w.Check != nil || w.CheckWithFaults != nil, "search": true, "sees_results": w.NextStates != nil,
 		"sees_earlier": w.NextAfter != nil, "observers": w.Observers, "shared_keys": w.SharedKeys,
 		"partition": w.Partition != nil, "word": w.DescribeCall != nil}
 }
@@ -235,7 +260,20 @@ func (w Workload[State]) check(asked question) Members {
 			asked.History[i].End = math.MaxInt64
 		}
 	}
-	violation := w.Check(asked.History)
+	for i, times := range asked.Times {
+		asked.History[i].StartTime, asked.History[i].EndTime = orNever(times[0]), orNever(times[1])
+	}
+	var faults []Fault
+	for _, fault := range asked.Faults {
+		fault.EndTime = orNever(fault.Healed)
+		faults = append(faults, fault.Fault)
+	}
+	var violation *Violation
+	if w.CheckWithFaults != nil {
+		violation = w.CheckWithFaults(asked.History, faults)
+	} else {
+		violation = w.Check(asked.History)
+	}
 	if violation == nil {
 		return Members{"violation": nil}
 	}

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -51,8 +52,14 @@ public final class Workload {
     public final long end;
     /** It belongs to the reads after the last fault. */
     public final boolean isFinal;
+    /** In seconds, whereas start and end are positions. */
+    public final double startTime;
+    /** Infinite for an unknown outcome. */
+    public final double endTime;
 
-    private Op(Map<?, ?> op) {
+    private Op(Map<?, ?> op, List<?> times) {
+      startTime = seconds(times.get(0));
+      endTime = seconds(times.get(1));
       id = (Long) op.get("id");
       process = (Long) op.get("process");
       f = (String) op.get("f");
@@ -64,6 +71,27 @@ public final class Workload {
       end = op.containsKey("end") ? (Long) op.get("end") : Long.MAX_VALUE;
       isFinal = (Boolean) op.get("final");
     }
+  }
+
+  /** It lasts from when it was asked for until it was healed, on the clock of the operations. */
+  public static final class Fault {
+    public final String kind;
+    public final String effect;
+    public final List<?> nodes;
+    public final double startTime;
+    public final double endTime;
+
+    private Fault(Map<?, ?> fault) {
+      kind = (String) fault.get("kind");
+      effect = (String) fault.get("effect");
+      nodes = (List<?>) fault.get("nodes");
+      startTime = seconds(fault.get("start_time"));
+      endTime = seconds(fault.get("end_time"));
+    }
+  }
+
+  private static double seconds(Object time) {
+    return time == null ? Double.POSITIVE_INFINITY : ((Number) time).doubleValue();
   }
 
   /** What a check throws: a sentence, and the operations that show it. */
@@ -82,7 +110,7 @@ public final class Workload {
   private NextAfter next = (random, index, earlier) -> {
     throw new IllegalStateException("a workload needs next or nextAfter");
   };
-  private Consumer<List<Op>> check;
+  private BiConsumer<List<Op>, List<Fault>> check;
   private Supplier<States<?>> newStates;
   private States<?> states;
   private Search search;
@@ -108,6 +136,11 @@ public final class Workload {
 
   /** The invariant gets one key's operations in order of invocation, and throws a Violation. */
   public Workload check(Consumer<List<Op>> invariant) {
+    return checkWithFaults((ops, faults) -> invariant.accept(ops));
+  }
+
+  /** Instead of {@link #check}: the invariant also gets the faults of the whole history. */
+  public Workload checkWithFaults(BiConsumer<List<Op>, List<Fault>> invariant) {
     check = invariant;
     return described("check", true);
   }
@@ -143,7 +176,7 @@ public final class Workload {
       case "draw":
         return draw(request);
       case "check":
-        return checked((List<?>) request.get("history"));
+        return checked(request);
       case "calls":
         if ((Boolean) request.get("reset"))
           states = newStates.get();
@@ -178,11 +211,17 @@ public final class Workload {
     return members("operations", operations);
   }
 
-  private Map<String, Object> checked(List<?> history) {
+  private Map<String, Object> checked(Map<?, ?> request) {
+    List<?> times = (List<?>) request.get("times");
     List<Op> ops = new ArrayList<>();
-    for (Object op : history) ops.add(new Op((Map<?, ?>) op));
+    for (Object op : (List<?>) request.get("history"))
+      ops.add(
+          new Op((Map<?, ?>) op, times == null ? List.of(0, 0) : (List<?>) times.get(ops.size())));
+    List<Fault> faults = new ArrayList<>();
+    if (request.get("faults") != null)
+      for (Object fault : (List<?>) request.get("faults")) faults.add(new Fault((Map<?, ?>) fault));
     try {
-      check.accept(ops);
+      check.accept(ops, faults);
       return members("violation", null);
     } catch (Violation violation) {
       return members("violation", violation.getMessage(), "witness", violation.ids);

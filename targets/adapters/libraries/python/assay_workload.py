@@ -39,6 +39,19 @@ class Op:
     end: float  # infinite for an unknown outcome, which may take effect at any later time
     final: bool  # it belongs to the reads after the last fault
     key: str = ""  # only if the keys are shared
+    start_time: float = 0.0  # in seconds; `start` and `end` are only positions in the history
+    end_time: float = float("inf")
+
+
+@dataclass(frozen=True)
+class Fault:
+    """From when it was asked for until it was healed, on the clock of `Op.start_time`."""
+
+    kind: str
+    effect: str
+    nodes: list[str]
+    start_time: float
+    end_time: float
 
 
 def _json_key(key: Any) -> str:
@@ -106,6 +119,7 @@ class Workload:
     initial: Any = None  # the state of a new key: any object that can be copied
     observers: list[str] = []  # speeds up `assay check` of a history that Assay did not record
     shared_keys = False  # True: all keys have one state
+    run_faults: list[Fault] = []  # those of the whole history, for `check`
 
     def next(self, random: Random, index: int) -> tuple[str, Any]:
         """Draws the name and value of an operation. `index` counts those of a key, from 1."""
@@ -249,9 +263,17 @@ def _draw(workload: Workload, request: Json) -> Json:
 
 
 def _check(workload: Any, request: Json) -> Json:
-    defaults: Json = {"end": float("inf")}
+    def time(seconds: float | None) -> float:
+        return float("inf") if seconds is None else seconds
+
+    ops = [{"end": time(None), **op} for op in request["history"]]
+    for op, (start, end) in zip(ops, request.get("times", [])):
+        op.update(start_time=start, end_time=time(end))
+    workload.run_faults = [
+        Fault(one["kind"], one["effect"], one["nodes"], one["start_time"], time(one["end_time"]))
+        for one in request.get("faults", [])]
     try:
-        returned = workload.check([Op(**{**defaults, **op}) for op in request["history"]])
+        returned = workload.check([Op(**op) for op in ops])
     except Violation as violation:
         return {"violation": str(violation), "witness": [op.id for op in violation.witness]}
     if returned is not None:  # `return False` must not pass

@@ -1,0 +1,12 @@
+// The claim leased_reads: a read may be old while a process is paused or a clock is wrong.
+#pragma once
+
+#include "checkers/checker.h"
+
+namespace assay {
+
+// The checker's verdict without the reads of those times, if only they make it invalid.
+Verdict excuse_leased_reads(const History& history, const Checker& checker, const Budget& budget,
+                            Verdict verdict);
+
+}  // namespace assay
