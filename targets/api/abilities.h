@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -25,6 +26,8 @@ class Daemons {
   virtual std::vector<std::string> logs(const Layout&, const NodeInfo&) const { return {}; }
   // A started daemon must answer its status by then.
   virtual Nanos ready_within() const { return seconds(10); }
+  // For a node that has not answered since its first start: what to change in the description.
+  virtual std::string advice_on_silence(const NodeInfo&) const { return ""; }
   // An input error if its settings do not fit so many nodes.
   virtual Result<void> fits(int /*nodes*/) const { return {}; }
   virtual int nodes_max() const { return 64; }  // also bounds the default cluster size
@@ -52,6 +55,10 @@ class NodeCommands {
   virtual std::optional<CommandSpec> bootstrap(const Layout&) const { return {}; }
   // Likewise on the first node of a group, before the next stage starts.
   virtual std::optional<CommandSpec> group_bootstrap(const Layout&, const NodeInfo&) const {
+    return {};
+  }
+  // After every start of a node's daemon, until it exits 0. No argv: it cannot run yet.
+  virtual std::optional<CommandSpec> after_start(const Layout&, const NodeInfo&) const {
     return {};
   }
   // Describes the daemon's state for people, at the end of the run while it still runs.
@@ -152,6 +159,21 @@ class CustomFaults {
                                        const NodeInfo&) const {
     return {};
   }
+};
+
+class Client;
+
+// Its clients are programs, which can be started in other ways than Target::open_client does.
+class ClientPrograms {
+ public:
+  using Opened = Callback<std::unique_ptr<Client>>;
+  virtual ~ClientPrograms() = default;
+  virtual bool can_hold() const = 0;  // they route, and can be told not to
+  virtual void open_held_client(Loop& loop, const NodeInfo& node, Opened done) = 0;
+  // In a program of its own, which has answered a first request.
+  virtual void open_new_program(Loop& loop, const NodeInfo& node, Opened done) = 0;
+  // Clients that are opened from now on come from new programs.
+  virtual void renew() = 0;
 };
 
 // The store runs already, and Assay only connects to it.

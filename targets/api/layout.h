@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -42,6 +43,12 @@ struct Route {
   int peer_port = 0;
 };
 
+// What the first bootstrap command of a cluster has printed, such as a key that unlocks its nodes.
+struct BootstrapOutput {
+  std::string text;
+  bool is_used = false;  // by some command so far
+};
+
 // Where a run's nodes are, and what they can do; what targets configure themselves from.
 struct Layout {
   std::vector<NodeInfo> nodes;
@@ -52,6 +59,8 @@ struct Layout {
   bool joining = false;           // it is for such a node
   int backup = 0;                 // numbers the backup that a command takes or restores
   Nanos data_time = {};           // what copying the data may add to a command's usual time
+  std::shared_ptr<BootstrapOutput> bootstrap =
+      std::make_shared<BootstrapOutput>();  // of all copies
 
   Topology topology() const {
     std::vector<std::string> names;

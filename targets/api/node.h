@@ -36,6 +36,7 @@ struct DaemonSpec {
   std::string user;                        // to run as; empty: the agent's
   FileView view;
   std::string fresh_log;  // a tailed file that is deleted first, after its last lines were sent
+  std::vector<std::string> server = {};  // what the process becomes, if argv only leads there
 };
 
 struct ProcessEnd {

@@ -73,6 +73,7 @@ struct StoreView {
   std::string name;
   bool synchronous = false;  // it is as fresh as a read
   Nanos within = {};         // else it may stand still for this long
+  bool by_value = false;     // it is asked for the keys that have a value, not for a prefix
 };
 
 class Membership;
@@ -92,6 +93,7 @@ class Target {
   virtual Membership* membership_of(const NodeGroup& group) const {
     return group.type == GroupType::kData ? membership() : nullptr;
   }
+  ClientPrograms* client_programs() const { return abilities_.client_programs; }
   NodeCommands& node_commands() const { return or_nothing(abilities_.node_commands); }
   Installation& installation() const { return or_nothing(abilities_.installation); }
   CustomFaults& custom_faults() const { return or_nothing(abilities_.custom_faults); }
@@ -106,6 +108,7 @@ class Target {
   virtual bool is_described() const { return false; }  // made from a description
   virtual Claims claims() const = 0;
   virtual std::vector<Symbol> ops() const = 0;  // each f that its clients serve
+  virtual bool names_its_ops() const { return true; }  // false: they are a protocol's defaults
   virtual std::vector<ListedWorkload> workloads() const { return {}; }
   virtual std::vector<StoreView> views() const { return {}; }
   // What it drew for settings that were left to the seed.
@@ -142,6 +145,7 @@ class Target {
     NodeCommands* node_commands = nullptr;
     Installation* installation = nullptr;
     CustomFaults* custom_faults = nullptr;
+    ClientPrograms* client_programs = nullptr;
   } abilities_;
 
  private:

@@ -52,8 +52,10 @@ struct Relay::State : std::enable_shared_from_this<Relay::State> {
                        std::exchange(self->awaits_response, false) && self->state->passed-- == 0) {
               self->state->losing = false;
               self->state->lost = true;
-              return self->reset();
+              if (!self->state->silent) return self->reset();
+              self->is_mute = true;
             }
+            if (!asking && self->is_mute) return self->pump(from, to, bytes, asking);
             const auto forward = [self, &from, &to, &bytes, asking, count] {
               boost::asio::async_write(
                   to, boost::asio::buffer(bytes, count),
@@ -92,6 +94,7 @@ struct Relay::State : std::enable_shared_from_this<Relay::State> {
     tcp::socket client, server;
     std::array<char, 16384> up, down;
     bool awaits_response = false;
+    bool is_mute = false;
     int round = 0;
   };
 
@@ -118,6 +121,7 @@ struct Relay::State : std::enable_shared_from_this<Relay::State> {
   int askers = 0;
   int passed = 0;  // responses to let through before losing one
   bool losing = false;
+  bool silent = false;
   bool lost = false;
 };
 
@@ -138,7 +142,8 @@ Relay::~Relay() {
 }
 
 int Relay::port() const { return state_->own_port; }
-void Relay::lose_next_answer(int passed) {
+void Relay::lose_next_answer(int passed, bool silent) {
+  state_->silent = silent;
   state_->passed = passed;
   ++state_->round;
   state_->askers = 0;

@@ -22,7 +22,8 @@ class Relay {
   int port() const;
   // The next bytes that come from the server are not passed on: that connection is reset. Counting
   // starts anew. The first `passed` round trips still get their responses.
-  void lose_next_answer(int passed = 0);
+  // A `silent` loss leaves the connection open, and passes nothing more on to that client.
+  void lose_next_answer(int passed = 0, bool silent = false);
   bool lost_one() const;
   // What clients send waits in the relay until it is released. Counting starts anew.
   void hold_requests();

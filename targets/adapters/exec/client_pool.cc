@@ -9,10 +9,11 @@ namespace assay::exec {
 class ClientPool::Lent : public Client {
  public:
   Lent(std::weak_ptr<ClientPool> pool, std::unique_ptr<Client> client)
-      : pool_(std::move(pool)), client_(std::move(client)) {}
+      : pool_(std::move(pool)), client_(std::move(client)), generation_(pool_.lock()->generation_) {}
   ~Lent() override {
     const bool in_order = !*busy_ && client_->usable();
-    if (const auto pool = pool_.lock()) pool->returned(std::move(client_), in_order);
+    if (const auto pool = pool_.lock(); pool && pool->options_.takes_back)
+      pool->returned(std::move(client_), in_order && generation_ == pool->generation_);
   }
   void invoke(const Op& op, std::function<void(Op)> done) override {
     *busy_ = true;
@@ -27,6 +28,7 @@ class ClientPool::Lent : public Client {
  private:
   std::weak_ptr<ClientPool> pool_;
   std::unique_ptr<Client> client_;
+  const int generation_;
   std::shared_ptr<bool> busy_ = std::make_shared<bool>(false);
 };
 
@@ -70,6 +72,11 @@ void ClientPool::take(Callback<std::unique_ptr<Client>> done) {
     if (self->starting_.size() < std::min(self->waiting_.size(), std::max<size_t>(self->size_, 1)))
       self->start();
   });
+}
+
+void ClientPool::discard_idle() {
+  ++generation_;
+  ready_.clear();
 }
 
 void ClientPool::close() {

@@ -26,6 +26,7 @@ class ClientPool : public std::enable_shared_from_this<ClientPool> {
     // False: only those of fill() get the first request. In a store with shards it could wait for
     // one that is down, and keep the worker from the others.
     bool tries_replacements = true;
+    bool takes_back = true;  // false: a client that is dropped ends, and is not replaced
   };
   ClientPool(Loop& loop, Options options) : loop_(loop), options_(std::move(options)) {}
 
@@ -33,6 +34,8 @@ class ClientPool : public std::enable_shared_from_this<ClientPool> {
   void fill(int count, Callback<void> done);
   // As Target::open_client: from the pool, else once there is one.
   void take(Callback<std::unique_ptr<Client>> done);
+  // Kills what waits. Clients that are lent now are replaced when they are dropped.
+  void discard_idle();
   // Kills what waits, and takes nothing back any more.
   void close();
 
@@ -55,6 +58,7 @@ class ClientPool : public std::enable_shared_from_this<ClientPool> {
   bool resting_ = false;
   std::deque<Callback<std::unique_ptr<Client>>> waiting_;
   size_t size_ = 0;  // as filled: never more wait, nor are being started
+  int generation_ = 0;  // counts discard_idle()
   bool closed_ = false;
 };
 

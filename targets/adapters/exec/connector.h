@@ -13,6 +13,7 @@ class Connector {
   virtual bool routes() const { return false; }  // as the claim "routing"
   virtual ClientKind client_kind() const { return ClientKind::kInDriver; }
   virtual Nanos client_thread_cpu(Loop&) const { return {}; }
+  virtual ClientPrograms* programs() { return nullptr; }
   // Files that its behavior depends on, besides those that the description names.
   virtual std::vector<std::string> files() const { return {}; }
 

@@ -203,7 +203,8 @@ DaemonSpec Deployment::daemon_started_by(const Command& start, const Layout& lay
       .cwd = server.cwd,
       .log_path = fmt::format("{}/{}.log", node.folder, d_->name),
       .user = server.user,
-      .view = server.view};
+      .view = server.view,
+      .server = server.argv};
 }
 
 std::vector<CommandSpec> Deployment::preparations(const Layout& layout,
@@ -247,6 +248,16 @@ std::optional<CommandSpec> Deployment::group_bootstrap(const Layout& layout,
   return command_about(nullptr, d_->group_bootstrap, layout, first, d_->ready.within);
 }
 
+std::optional<CommandSpec> Deployment::after_start(const Layout& layout,
+                                                   const NodeInfo& node) const {
+  if (d_->after_start.empty()) return std::nullopt;
+  Layout own = layout;  // to see whether this very command needs that output
+  own.bootstrap = std::make_shared<BootstrapOutput>(BootstrapOutput{layout.bootstrap->text});
+  filled(d_->after_start, own, node);
+  if (own.bootstrap->is_used && own.bootstrap->text.empty()) return CommandSpec{};
+  return command_about(nullptr, d_->after_start, layout, node, d_->ready.within);
+}
+
 std::vector<std::string> Deployment::scratch_files(const Layout& layout,
                                                    const NodeInfo& node) const {
   std::vector<std::string> patterns = filled(d_->scratch, layout, node);
@@ -272,8 +283,8 @@ std::vector<std::string> Deployment::uploads() const {
 }
 
 std::vector<const Command*> Deployment::store_commands() const {
-  std::vector<const Command*> all{&d_->start,           &d_->wipe, &d_->install, &d_->bootstrap,
-                                  &d_->group_bootstrap, &d_->stop, &d_->diagnose};
+  std::vector<const Command*> all{&d_->start,           &d_->wipe, &d_->install,  &d_->bootstrap,
+                                  &d_->group_bootstrap, &d_->stop, &d_->diagnose, &d_->after_start};
   for (const GroupMember& other : d_->daemons) all.push_back(&other.argv);
   if (const auto& changes = d_->membership)
     all.insert(all.end(), {&changes->list, &changes->remove, &changes->add, &changes->start});

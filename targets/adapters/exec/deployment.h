@@ -28,6 +28,7 @@ class Deployment : public Target, public Daemons, public NodeCommands, public In
   std::optional<CommandSpec> bootstrap(const Layout& layout) const override;
   std::optional<CommandSpec> group_bootstrap(const Layout& layout,
                                              const NodeInfo& first) const override;
+  std::optional<CommandSpec> after_start(const Layout& layout, const NodeInfo& node) const override;
   std::vector<std::string> scratch_files(const Layout& layout, const NodeInfo& node) const override;
   bool declares_scratch(int /*node*/) const override;
   std::vector<std::string> uploads() const override;

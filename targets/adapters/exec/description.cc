@@ -35,6 +35,7 @@ Result<Description> read_part(DescriptionReader& in, const Value& json) {
   for (const Value& kind : json_items(json["upgrade_order"])) d.upgrade_order.emplace_back(kind.as_text());
   d.install = in.command(json, {"install"});
   d.wipe = in.command(json, {"wipe"});
+  d.after_start = in.command(json, {"after_start"});
   d.stop = in.command(json, {"stop"});
   d.ready.tcp = json["ready"].bool_or("tcp", true);
   d.ready.command = in.command(json, {"ready", "command"});

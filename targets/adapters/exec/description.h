@@ -92,6 +92,7 @@ struct Description {
   std::map<std::string, std::string> env;
   int nodes_max = 64;
   Command install, wipe;  // before the first start: wipe, then install
+  Command after_start;    // of each start
   Command stop;           // at the end of the run; SIGTERM follows
   struct Ready {
     bool tcp = true;  // the client port accepts
@@ -108,6 +109,7 @@ struct Description {
   std::vector<std::pair<std::string, std::string>> findings;  // a log line's text, and its meaning
 
   Command client;           // empty if it has a protocol
+  Command held_client;      // the same with an option that keeps it from routing, if it has one
   bool concurrent = false;  // that program serves many sessions
   const ClientProtocol* protocol = nullptr;
   TargetSettings protocol_options;  // all of them, with placeholders
@@ -117,6 +119,7 @@ struct Description {
   bool client_status = false;
   Command diagnose;  // at the end of the run; what it prints goes to diagnose.log of the node
   std::vector<Symbol> ops{f::read, f::write, f::cas};
+  bool names_its_ops = true;              // as in Target
   std::vector<ListedWorkload> workloads;  // with placeholders
   std::vector<StoreView> views;
   bool hashes = false;  // the client supports kHashOp

@@ -40,12 +40,13 @@ constexpr const char* kNodeMembers = R"json(
       }
     },
     "scratch": {"description": "glob patterns of files outside {folder}/data that hold no data", "type": "array", "items": {"type": "string"}},
-    "bootstrap": {"description": "runs on the first node once all are started, until it exits 0", "$ref": "#/$defs/command"},
+    "bootstrap": {"description": "runs on the first node once all are started, until it exits 0; {bootstrap} is what it prints", "$ref": "#/$defs/command"},
     "store_version": {"description": "prints the store's version, for certificates", "$ref": "#/$defs/command"},
     "version_min": {"description": "the oldest version that works, as store_version prints it", "type": "string"},
     "env": {"description": "the server's environment", "type": "object", "additionalProperties": {"type": "string"}},
     "install": {"description": "runs on each node before its first start, after files are written", "$ref": "#/$defs/command"},
     "wipe": {"description": "runs on each node before its first start, to remove old data", "$ref": "#/$defs/command"},
+    "after_start": {"description": "runs on a node after each of its starts, until it exits 0", "$ref": "#/$defs/command"},
     "stop": {"description": "stops the server at the end of the run", "$ref": "#/$defs/command"},
     "ready": {
       "description": "how to tell that a node has started",
@@ -119,6 +120,7 @@ static std::string cluster_members() {
       "additionalProperties": {
         "type": "object",
         "properties": {
+          "by_value": {"description": "true: it is an index of values, and is asked for the keys that have one value; false (default): it is asked for a prefix of keys", "type": "boolean"},
           "synchronous": {"description": "true: it is as fresh as a read; false (default): it only has to catch up", "type": "boolean"},
           "within": {"description": "the longest that it may stand still while it is behind; default 10s", "type": "string"}
         },

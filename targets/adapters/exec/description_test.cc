@@ -48,6 +48,18 @@ constexpr const char* kWhole = R"({
   "faults": {"slow-disk": {"summary": "s", "begin": ["a"], "end": ["b"], "verify": ["c"]}}
 })";
 
+TEST(Description, AClientIsHeldByAnOptionThatChangesNothingElse) {
+  const auto held = [](const std::string& start, const std::string& more_claims) {
+    return parse_description(R"({"name": "s", "start": [")" + start + R"("],
+      "client": ["c", "--mode={option:mode}"], "claims": {"read": "linearizable", "routing": true},
+      "options": {"mode": {"default": "smart", "claims": {"one": {"routing": false)" + more_claims + "}}}}}", "s.json")
+        ->held_client;
+  };
+  EXPECT_THAT(held("d", ""), ElementsAre("c", "--mode=one"));
+  EXPECT_THAT(held("{option:mode}", ""), ElementsAre());
+  EXPECT_THAT(held("d", R"(, "read": "stale")"), ElementsAre());
+}
+
 // "args" excludes "start".
 constexpr const char* kFromImage = R"({
   "name": "mystore", "image": "{bin}/store.tar", "args": ["--id={index}"], "data": ["/var/db/"],

@@ -1,5 +1,6 @@
 #include "targets/adapters/exec/exec_client.h"
 
+#include "checkers/history/routing.h"
 #include "targets/asio/asio_loop.h"
 
 namespace assay::exec {
@@ -17,6 +18,8 @@ class ClientProgram::Session : public Client {
     if (!owner_->runs()) return refuse(op, std::move(done));
     request_ = owner_->requests_.open(op, [this, done = std::move(done)](Op completion) {
       reported_loss_ = !owner_->runs();
+      if (owner_->options_.is_held && completion.extra["served_by"].is_null())
+        note_served_by({.node = Symbol(to_.node)}, completion);
       done(std::move(completion));
     });
     owner_->program_->write(request_line(request_, op, to_));
@@ -73,13 +76,19 @@ std::unique_ptr<Client> ClientProgram::open_session(RequestTo to) {
 // The response shows that the program still works. Without it, one that hangs as a whole would look
 // like a store that times out.
 void ClientProgram::close_session(int64_t session) {
-  const Nanos timeout = options_.close_timeout;
   const int64_t id = requests_.open({.f = kCloseOp}, [](const Op&) {});
   program_->write(close_line(id, session));
-  loop_.at(loop_.now() + timeout, [weak = weak_from_this(), id, timeout] {
+  await_close(id, 1);
+}
+
+void ClientProgram::await_close(int64_t request, int waits) {
+  constexpr int kWaitsMax = 15;
+  loop_.at(loop_.now() + options_.close_timeout, [weak = weak_from_this(), request, waits] {
     const auto self = weak.lock();
-    if (self && self->runs() && self->requests_.is_open(id))
-      self->broken("client-ended", "did not answer \"close\" within " + format_duration(timeout));
+    if (!self || !self->runs() || !self->requests_.is_open(request)) return;
+    if (waits < kWaitsMax && self->program_->is_busy()) return self->await_close(request, waits + 1);
+    self->broken("client-ended",
+                 "did not answer \"close\" within " + format_duration(self->options_.close_timeout * waits));
   });
 }
 
@@ -95,7 +104,7 @@ SharedProgram::~SharedProgram() {
 
 Result<std::unique_ptr<Client>> SharedProgram::open_session(RequestTo to) {
   if (!program_ || !program_->runs()) {
-    auto started = ClientProgram::start(loop_, options_);
+    auto started = ClientProgram::start(loop_, options_());
     if (!started) return started.error();
     program_ = std::move(*started);
   }

@@ -20,7 +20,9 @@ struct ExecClientOptions {
   // A session that ends between two operations makes the next one info instead of becoming
   // unusable, so that its process in the history ends with it.
   bool reports_lost_session = false;
-  // A concurrent program that takes longer to acknowledge the end of a session is killed.
+  bool is_held = false;  // so a response that names no node is from that of its session
+  // A concurrent program that takes longer to acknowledge the end of a session is killed, unless it
+  // is waiting for a processor.
   Nanos close_timeout = seconds(2);
 };
 
@@ -40,6 +42,7 @@ class ClientProgram : public std::enable_shared_from_this<ClientProgram> {
   ClientProgram(Loop& loop, ExecClientOptions options)
       : loop_(loop), options_(std::move(options)), requests_(options_.errors) {}
   void close_session(int64_t session);
+  void await_close(int64_t request, int waits);
   void broken(std::string_view cls, const std::string& what);
 
   Loop& loop_;
@@ -53,16 +56,17 @@ class ClientProgram : public std::enable_shared_from_this<ClientProgram> {
 // A concurrent program that is started when a session needs it, and again after it has ended.
 class SharedProgram {
  public:
-  SharedProgram(Loop& loop, ExecClientOptions options) : loop_(loop), options_(std::move(options)) {}
+  SharedProgram(Loop& loop, std::function<ExecClientOptions()> options) : loop_(loop), options_(std::move(options)) {}
   SharedProgram(const SharedProgram&) = delete;
   SharedProgram& operator=(const SharedProgram&) = delete;
   ~SharedProgram();  // kills it
 
   Result<std::unique_ptr<Client>> open_session(RequestTo to);
+  void let_go() { program_.reset(); }  // it keeps its sessions, and gets no more
 
  private:
   Loop& loop_;
-  const ExecClientOptions options_;
+  const std::function<ExecClientOptions()> options_;
   std::shared_ptr<ClientProgram> program_;
 };
 

@@ -116,6 +116,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     auto made = d_->protocol != nullptr ? protocol_connector() : own_program_connector();
     if (!made) return made.error();
     connector_ = std::move(*made);
+    abilities_.client_programs = connector_->programs();
     return {};
   }
 
@@ -136,6 +137,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     return claims;
   }
   std::vector<Symbol> ops() const override { return d_->ops; }
+  bool names_its_ops() const override { return d_->names_its_ops; }
   std::vector<StoreView> views() const override { return d_->views; }
   std::vector<ListedWorkload> workloads() const override {
     std::vector<ListedWorkload> listed = d_->workloads;
@@ -150,6 +152,19 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     return input_error(fmt::format("--nodes: expected at most {} for {}, found {}", nodes_max(), d_->name, nodes));
   }
   Nanos ready_within() const override { return d_->ready.within; }
+  std::string advice_on_silence(const NodeInfo& node) const override {
+    switch (nodes_[node.index].asked) {
+      case Asked::kPort:
+        return fmt::format(R"("start" must listen on {{address}} and {{client_port}}, here {}, unless "ready.tcp" is false)",
+                           endpoint(node.address, node.client_port));
+      case Asked::kReadyCommand:
+        return R"("ready.command" must exit 0 within 1s)";
+      case Asked::kStatus:
+        break;
+    }
+    return fmt::format("{} within 1s (its output: nodes/{}/client.log)",
+                       d_->client_status ? R"("client" must answer the request status)" : R"("status" must print the status)", node.name);
+  }
   std::vector<std::string> upgrade_order() const override { return d_->upgrade_order; }
   std::optional<Nanos> restart_delay(int, int code) const override {
     return d_->supervisor.restart_on.contains(code) ? std::optional(d_->supervisor.delay) : std::nullopt;
@@ -238,6 +253,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
           if (!question->done) return;
           if (!error) return ask_ready(loop, node, question);
           nodes_[node.index].ready = false;
+          nodes_[node.index].asked = Asked::kPort;
           const bool refused = error == boost::asio::error::connection_refused;
           question->answer(environment_error(refused ? "refused" : error.message()));
         });
@@ -263,7 +279,10 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
   }
 
  private:
+  enum class Asked : uint8_t { kPort, kReadyCommand, kStatus };  // in this order
+
   struct Member {
+    Asked asked = Asked::kPort;  // how far the latest question came
     bool ready = false;  // its port has been open since its `ready` command exited 0
     std::shared_ptr<Complaints> complaints;
   };
@@ -301,6 +320,8 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     }
     ProgramConnectorOptions options = program_options();
     options.program = [this](const NodeInfo& node) { return program(d_->client, node); };
+    if (!d_->held_client.empty() && claims().routing)
+      options.held_program = [this](const NodeInfo& node) { return program(d_->held_client, node); };
     return make_program_connector(std::move(options));
   }
 
@@ -326,7 +347,10 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     question->socket.reset();
     const bool known = nodes_[node.index].ready && d_->ready.tcp;
     if (d_->ready.command.empty() || known) return ask_status(loop, node, std::move(question));
-    run(loop, node, d_->ready.command, question,
+    nodes_[node.index].asked = Asked::kReadyCommand;
+    ProgramSpec ready = program(d_->ready.command, node);
+    ready.complaints = nullptr;  // it fails at every start, which would look like crashes of the client
+    run(loop, std::move(ready), question,
         [this, &loop, node](std::shared_ptr<Question> asked) {
           nodes_[node.index].ready = true;
           ask_status(loop, node, std::move(asked));
@@ -334,6 +358,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
   }
 
   void ask_status(Loop& loop, const NodeInfo& node, std::shared_ptr<Question> question) {
+    nodes_[node.index].asked = Asked::kStatus;
     if (d_->client_status) {
       return connector_->status(loop, node, [this, index = node.index, weak = std::weak_ptr(question)](Result<Value> status) {
         if (const auto asked = weak.lock(); asked && asked->done)
@@ -343,7 +368,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     if (d_->status.empty()) {
       return loop.post([question] { question->answer(Value::object({})); });
     }
-    run(loop, node, d_->status, question, [this, index = node.index](const std::shared_ptr<Question>& asked) {
+    run(loop, program(d_->status, node), question, [this, index = node.index](const std::shared_ptr<Question>& asked) {
       auto status = parse_json(asked->printed, "status");
       if (!status) return asked->answer(environment_error(status.error().message));
       asked->answer(looked_at(std::move(*status), index));
@@ -351,8 +376,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
   }
 
   // Runs a command on the driver's side; next() where it exits 0. The question's timer owns it.
-  void run(Loop& loop, const NodeInfo& node, const Command& command,
-           const std::shared_ptr<Question>& question,
+  void run(Loop& loop, ProgramSpec command, const std::shared_ptr<Question>& question,
            std::function<void(const std::shared_ptr<Question>&)> next) {
     boost::asio::io_context* io = context_of(loop);
     if (io == nullptr) {
@@ -360,7 +384,8 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     }
     const std::weak_ptr<Question> weak = question;
     question->printed.clear();
-    auto started = Program::start(*io, loop, program(command, node),
+    const std::string name = std::filesystem::path(command.child.argv[0]).filename();
+    auto started = Program::start(*io, loop, std::move(command),
                                   {.on_line =
                                        [weak](std::string_view line) {
                                          const auto q = weak.lock();
@@ -368,7 +393,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
                                            q->printed.append(line).push_back('\n');
                                        },
                                    .on_end =
-                                       [weak, name = command[0], next = std::move(next)](
+                                       [weak, name, next = std::move(next)](
                                            const std::string& how, const agent::ExitStatus* exit) {
                                          const auto q = weak.lock();
                                          if (!q || !q->done) return;

@@ -15,6 +15,7 @@ class GroupedTarget final : public Target, Daemons, NodeCommands, Installation, 
       : topology_({}, std::move(groups)), parts_(std::move(parts)) {
     abilities_ = {
         .daemons = this, .node_commands = this, .installation = this, .custom_faults = this};
+    abilities_.client_programs = front().client_programs();
     for (const auto& [kind, part] : parts_)
       if (part->membership() != nullptr) abilities_.membership = part->membership();
   }
@@ -26,6 +27,7 @@ class GroupedTarget final : public Target, Daemons, NodeCommands, Installation, 
   bool is_described() const override { return true; }
   Claims claims() const override { return main().claims(); }
   std::vector<Symbol> ops() const override { return main().ops(); }
+  bool names_its_ops() const override { return main().names_its_ops(); }
   std::vector<StoreView> views() const override { return main().views(); }
   std::vector<ListedWorkload> workloads() const override { return main().workloads(); }
   std::string_view log_finding(std::string_view line) const override {
@@ -76,6 +78,9 @@ class GroupedTarget final : public Target, Daemons, NodeCommands, Installation, 
       longest = std::max(longest, part->daemons()->ready_within());
     return longest;
   }
+  std::string advice_on_silence(const NodeInfo& node) const override {
+    return at(node.index).daemons()->advice_on_silence(node);
+  }
   int nodes_max() const override {
     return topology_.groups().back().first + topology_.groups().back().size;
   }
@@ -99,6 +104,10 @@ class GroupedTarget final : public Target, Daemons, NodeCommands, Installation, 
   std::optional<CommandSpec> group_bootstrap(const Layout& layout,
                                              const NodeInfo& first) const override {
     return at(first.index).node_commands().group_bootstrap(layout, first);
+  }
+  std::optional<CommandSpec> after_start(const Layout& layout,
+                                         const NodeInfo& node) const override {
+    return at(node.index).node_commands().after_start(layout, node);
   }
   std::optional<CommandSpec> diagnosis(const Layout& layout, const NodeInfo& node) const override {
     return at(node.index).node_commands().diagnosis(layout, node);

@@ -17,10 +17,13 @@ class Filler {
   Result<std::string> whole() { return text(here_.node, false); }
 
  private:
-  // Up to the end, or to the brace that closes the FORMAT in which it stands.
+  // Up to the end, or to the brace that closes the FORMAT in which it stands. There, }} is a literal
+  // brace only if it matches a {{ of that FORMAT.
   Result<std::string> text(const NodeInfo& node, bool nested) {
     std::string out;
-    while (at_ < text_.size() && !(nested && text_[at_] == '}')) {
+    int open = 0;
+    const auto ends_format = [&] { return text_[at_] == '}' && !(open > 0 && text_.substr(at_, 2) == "}}"); };
+    while (at_ < text_.size() && !(nested && ends_format())) {
       const char c = text_[at_++];
       if (c == '$' && at_variable()) {
         ++at_;
@@ -32,6 +35,7 @@ class Filler {
         out += c;
       } else if (at_ < text_.size() && text_[at_] == c) {
         out += c;
+        open += c == '{' ? 1 : -1;
         ++at_;
       } else if (c == '}') {
         return expected("}} for a brace", line());
@@ -87,6 +91,10 @@ class Filler {
     if (name == "backup" && here_.layout.backup >= 0) return backup_folder(node, here_.layout.backup);
     if (name == "backup") return expected(R"({backup} only in an action with "restore")", line());
     if (name == "bin") return here_.bin;
+    if (name == "bootstrap") {
+      here_.layout.bootstrap->is_used = true;
+      return here_.layout.bootstrap->text;
+    }
     if (name == "joining") return std::string(here_.layout.joining ? "true" : "false");
     const NodeGroup group = group_of(node);
     if (name == "nodes") return std::to_string(group.size);

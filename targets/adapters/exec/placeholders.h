@@ -6,6 +6,7 @@
 //   {bin}                       the folder of the description file
 //   {nodes}                     how many nodes there are
 //   {joining}                   true for a node that joins a running cluster without data, else false
+//   {bootstrap}                 what the first bootstrap command has printed; until then nothing
 //   {option:NAME}               an option of the description, as --set or its default has it
 //   {port:NAME}                 a named port
 //   {path:NAME}                 a required file, where the command runs
@@ -18,7 +19,7 @@
 //                               lists and {nodes} cover the node's own group
 //   {group} {shard} {rank}      its group's name, that shard's number, and its own number there
 //   {member:FORMAT}             FORMAT for the node that a membership command removes or adds
-//   {{ }}                       a brace (within a FORMAT only the opening one)
+//   {{ }}                       a brace; within a FORMAT, a closing one must match an opening one
 //   ${VAR}                      stays as it is, unless VAR starts with a lower-case letter
 //
 //   "--cluster={peers:{node}=http://{address}:{peer_port}}"

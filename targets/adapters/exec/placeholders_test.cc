@@ -60,6 +60,8 @@ TEST_F(Placeholders, OneNodeHasNoOthers) {
 TEST_F(Placeholders, DoubledBracesAreBraces) {
   EXPECT_EQ(text(R"({{"node": "{node}"}})"), R"({"node": "n1"})");
   EXPECT_EQ(text("{others:{{{index}}"), "{2,{3");
+  EXPECT_EQ(text(R"([{others:{{"id": {index}}}}])"), R"([{"id": 2},{"id": 3}])");
+  EXPECT_EQ(text("{{{others:{index}}}}"), "{2,3}");
 }
 
 TEST_F(Placeholders, ShellVariablesPassThrough) {

@@ -18,7 +18,9 @@
 #include <utility>
 
 #include "targets/adapters/exec/response_pipe.h"
+#include "targets/agent/process/proc_fs.h"
 #include "targets/agent/process/send_signal.h"
+#include "targets/api/last_lines.h"
 
 namespace assay::exec {
 namespace {
@@ -30,7 +32,6 @@ using Stream = asio::posix::stream_descriptor;
 constexpr Nanos kPatience = milliseconds(10);  // between two looks whether a child has ended
 constexpr int kLooks = 30;                     // after the end of its output
 constexpr size_t kFreeComplaints = 1 << 16;    // bytes that are read without a pause
-constexpr size_t kQuoteMax = 300;
 
 struct Ends {
   int read = -1, write = -1;
@@ -173,7 +174,7 @@ struct Program::State : std::enable_shared_from_this<Program::State> {
 
   void end(std::string how, const agent::ExitStatus* exit) {
     if (closed) return;
-    if (!last_complaint.empty()) how += ": " + last_complaint;
+    if (const std::string last = last_complaints.text(); !last.empty()) how += ": " + last;
     const auto on_end = events.on_end;
     close();
     on_end(how, exit);
@@ -228,23 +229,7 @@ struct Program::State : std::enable_shared_from_this<Program::State> {
       if (fd < 0 || ::write(fd, kept.data(), kept.size()) < 0) complaints->bytes_left = 0;
       if (fd >= 0) ::close(fd);
     }
-    quote(text);
-  }
-
-  // Keeps the last line that is not empty, whole or not.
-  void quote(std::string_view text) {
-    const size_t last = text.find_last_not_of('\n');
-    if (last == text.npos) {
-      line_ended = true;
-      return;
-    }
-    const size_t newline = text.rfind('\n', last);
-    const bool begins = newline != text.npos || line_ended;
-    if (begins) last_complaint.clear();
-    const size_t begin = newline == text.npos ? 0 : newline + 1;
-    const size_t room = kQuoteMax - last_complaint.size();
-    last_complaint += text.substr(begin, std::min(last + 1 - begin, room));
-    line_ended = last + 1 < text.size();
+    last_complaints.add(text);
   }
 
   // --- Standard input
@@ -283,8 +268,7 @@ struct Program::State : std::enable_shared_from_this<Program::State> {
   std::string in_flight;
   std::string unwritten;  // follows in_flight
   std::string partial;
-  std::string last_complaint;
-  bool line_ended = false;
+  LastLines last_complaints;
   size_t complained = 0;  // since the last pause
   std::array<char, 16'384> out_buffer, response_buffer;
   std::array<char, 16'384> err_buffer;
@@ -294,6 +278,13 @@ Program::Program(std::shared_ptr<State> state) : state_(std::move(state)) {}
 Program::~Program() { state_->close(); }
 void Program::write(std::string_view bytes) { state_->write(bytes); }
 int Program::pid() const { return state_->pid; }
+
+bool Program::is_busy() const {
+  const auto is_held_up = [](const agent::ThreadState& one) { return one.state == 'R' || one.state == 'D'; };
+  pollfd unread[] = {{state_->out.native_handle(), POLLIN, 0}, {state_->responses.native_handle(), POLLIN, 0}};
+  return std::ranges::any_of(agent::threads_of(agent::family_of_group(state_->pid)), is_held_up) ||
+         ::poll(unread, 2, 0) > 0;
+}
 
 void Program::end_input() {
   error_code ignored;

@@ -40,7 +40,7 @@ class Program {
   // Called on the Loop; either may destroy the Program.
   struct Events {
     std::function<void(std::string_view line)> on_line;  // of its standard output
-    // Its output has ended: "exited with 3: <its last line on standard error>". Once; then nothing
+    // Its output has ended: "exited with 3: <its last lines on standard error>". Once; then nothing
     // more comes.
     std::function<void(const std::string& how, const agent::ExitStatus* exit)> on_end;
   };
@@ -54,6 +54,7 @@ class Program {
   void write(std::string_view bytes);
   void end_input();
   int pid() const;
+  bool is_busy() const;  // a thread waits for a processor or a disk, or its output is unread
 
  private:
   struct State;

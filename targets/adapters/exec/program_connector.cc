@@ -15,9 +15,15 @@ namespace {
 
 constexpr Nanos kSilentProgramTimeout = seconds(5);  // for a status or a hash
 
-class ProgramConnector : public Connector {
+class ProgramConnector : public Connector, ClientPrograms {
  public:
-  explicit ProgramConnector(ProgramConnectorOptions options) : options_(std::move(options)) {}
+  explicit ProgramConnector(ProgramConnectorOptions options) : options_(std::move(options)) {
+    if (!options_.held_program) return;
+    ProgramConnectorOptions held = options_;
+    held.program = std::exchange(held.held_program, nullptr);
+    held.is_held = true;
+    held_ = std::make_unique<ProgramConnector>(std::move(held));
+  }
 
   std::string protocol() const override {
     return "client programs, driven by JSON lines over pipes";
@@ -25,6 +31,7 @@ class ProgramConnector : public Connector {
   ClientKind client_kind() const override {
     return options_.concurrent ? ClientKind::kProgramPerNode : ClientKind::kProgramPerWorker;
   }
+  ClientPrograms* programs() override { return this; }
   std::vector<std::string> files() const override { return options_.files; }
 
   void begin(const Layout& layout, Nanos op_timeout, int clients) override {
@@ -34,15 +41,22 @@ class ProgramConnector : public Connector {
     client_nodes_ = layout.topology().client_nodes();
     members_.clear();
     for (const NodeInfo& node : layout.nodes) members_.push_back({.node = node});
+    if (held_) held_->begin(layout, op_timeout, clients / 3);
   }
 
   void end() override {
     for (const Member& member : members_)
-      if (member.pool) member.pool->close();
+      for (const auto& pool : {member.pool, member.newcomer})
+        if (pool) pool->close();
     members_.clear();
+    if (held_) held_->end();
   }
 
   void try_clients(Loop& loop, Callback<void> done) override {
+    if (held_)
+      done = [this, &loop, done](const Result<void>& usual) {
+        usual ? held_->try_clients(loop, done) : done(usual);
+      };
     struct Trial {
       size_t left;
       Callback<void> done;
@@ -94,9 +108,36 @@ class ProgramConnector : public Connector {
   }
 
  private:
+  bool can_hold() const override { return held_ != nullptr; }
+  void open_held_client(Loop& loop, const NodeInfo& node, Opened done) override {
+    held_->open_client(loop, node, std::move(done));
+  }
+
+  void open_new_program(Loop& loop, const NodeInfo& node, Opened done) override {
+    const auto start = [this, &loop, node] {
+      return start_exec_client(loop, client_options(node));
+    };
+    auto& pool = members_[node.index].newcomer;
+    pool = std::make_shared<ClientPool>(
+        loop, ClientPool::Options{
+                  .start = start, .first_request = options_.first_request, .takes_back = false});
+    pool->take(std::move(done));
+  }
+
+  // An old program ends with its last session.
+  void renew() override {
+    for (Member& member : members_) {
+      if (member.shared) member.shared->let_go();
+      if (member.pool) member.pool->discard_idle();
+      member.status.reset();
+      member.status_asked.reset();
+    }
+    if (held_) held_->renew();
+  }
+
   struct Member {
     NodeInfo node;
-    std::shared_ptr<ClientPool> pool;
+    std::shared_ptr<ClientPool> pool, newcomer;
     std::unique_ptr<SharedProgram> shared;
     std::unique_ptr<Client> status;
     std::optional<Nanos> status_asked;  // while it has not answered
@@ -115,7 +156,8 @@ class ProgramConnector : public Connector {
             .to = request_to(node),
             .errors = options_.errors,
             .concurrent = options_.concurrent,
-            .reports_lost_session = options_.concurrent || options_.sequential_reads};
+            .reports_lost_session = options_.concurrent || options_.sequential_reads,
+            .is_held = options_.is_held};
   }
 
   // A command that contains the address needs a program of its own for another one.
@@ -125,7 +167,8 @@ class ProgramConnector : public Connector {
         options_.program(node).child.argv != options_.program(member.node).child.argv)
       return start_exec_client(loop, client_options(node));
     if (!member.shared)
-      member.shared = std::make_unique<SharedProgram>(loop, client_options(member.node));
+      member.shared = std::make_unique<SharedProgram>(
+          loop, [this, usual = member.node] { return client_options(usual); });
     return member.shared->open_session(request_to(node));
   }
 
@@ -150,6 +193,7 @@ class ProgramConnector : public Connector {
   }
 
   const ProgramConnectorOptions options_;
+  std::unique_ptr<ProgramConnector> held_;
   Nanos op_timeout_ = seconds(1);
   int clients_ = 0;
   bool has_shards_ = false;

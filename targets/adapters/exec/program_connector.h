@@ -12,6 +12,8 @@ namespace assay::exec {
 
 struct ProgramConnectorOptions {
   std::function<ProgramSpec(const NodeInfo&)> program;  // called only between begin() and end()
+  std::function<ProgramSpec(const NodeInfo&)> held_program;  // likewise; empty: there is none
+  bool is_held = false;                                      // `program` asks only its own node
   std::shared_ptr<const ErrorTable> errors;
   Op first_request = {.f = f::read, .key = Symbol("assay-trial")};  // of each session
   bool concurrent = false;

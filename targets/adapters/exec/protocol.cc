@@ -209,6 +209,10 @@ std::string request_line(int64_t id, const Op& op, const RequestTo& to) {
     put_name(out, "guards");
     guards.append_json(out);
   }
+  if (const Value& equals = op.extra["equals"]; !equals.is_null()) {
+    put_name(out, "equals");
+    equals.append_json(out);
+  }
   if (op.f == f::api_read && op.extra.bool_or("stale", false)) out += ",\"stale\":true";
   if (const auto wish = op.f == f::watch ? watch_wish(op.value) : std::nullopt) {
     put_name(out, "for_ms");

@@ -6,6 +6,7 @@
 #include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/exec/description_reader.h"
+#include "targets/adapters/exec/placeholders.h"
 
 namespace assay::exec {
 namespace {
@@ -29,17 +30,51 @@ void read_protocol(DescriptionReader& in, const Value& client, Description& d) {
   }
 }
 
+// Held and routing clients share a history, so the value must leave the store's promises alone.
+bool only_stops_routing(const Value& claims) {
+  constexpr std::string_view kOfClients[] = {"routing", "leader_only", "replica_reads",
+                                             "safe_retries"};
+  return claims["routing"] == Value(false) &&
+         std::ranges::all_of(claims.as_object(), [&](const auto& claim) {
+           return std::ranges::count(kOfClients, claim.first.text()) > 0;
+         });
+}
+
+// The command with such a value of an option that nothing else uses; else empty.
+Command held_client(const Value& json, Command command) {
+  for (const auto& [name, option] : json_members(json["options"])) {
+    const std::string placeholder = fmt::format("{{option:{}}}", name.text());
+    const auto is_misplaced = [&](const std::pair<Symbol, Value>& member) {
+      return (member.first.text() == "client") !=
+             (member.second.to_json().find(placeholder) != std::string::npos);
+    };
+    if (std::ranges::any_of(json.as_object(), is_misplaced)) continue;
+    for (const auto& [value, claims] : json_members(option["claims"])) {
+      if (!only_stops_routing(claims)) continue;
+      const std::string text = without_placeholders(value.text());
+      for (std::string& word : command)
+        for (size_t at = word.find(placeholder); at != std::string::npos;
+             at = word.find(placeholder, at + text.size()))
+          word.replace(at, placeholder.size(), text);
+      return command;
+    }
+  }
+  return {};
+}
+
 }  // namespace
 
 void read_client(DescriptionReader& in, const Value& json, Description& d) {
   const Value& client = json["client"];
   if (client.is_array()) {
     d.client = in.command(json, {"client"});
+    d.held_client = held_client(json, d.client);
     return;
   }
   std::vector<std::string> known{"command", "concurrent"};
   if (client["protocol"].is_null()) {
     d.client = in.command(json, {"client", "command"});
+    d.held_client = held_client(json, d.client);
     d.concurrent = client.bool_or("concurrent", false);
     if (d.client.empty())
       in.wrong({"client"}, R"(expected a "command" or a "protocol", found neither)");
@@ -61,6 +96,7 @@ void read_operations(DescriptionReader& in, const Value& json, Description& d) {
     d.ops.clear();
   } else if (d.protocol != nullptr) {
     d.ops = d.protocol->ops;
+    d.names_its_ops = false;
     std::erase_if(d.ops, [&claims = json["claims"]](Symbol op) {
       if (is_api_call(op)) return claims["api"].is_null();
       if (is_lease_call(op)) return true;  // only `ops` can say that a store has leases
@@ -85,7 +121,11 @@ void read_operations(DescriptionReader& in, const Value& json, Description& d) {
                            d.protocol->view.empty() ? "it has none" : d.protocol->view, name),
                true);
     d.views.push_back({name, view.bool_or("synchronous", false),
-                       in.command_time_limit(json, {"views", name, "within"}, seconds(10))});
+                       in.command_time_limit(json, {"views", name, "within"}, seconds(10)),
+                       view.bool_or("by_value", false)});
+    if (d.protocol != nullptr && d.views.back().by_value)
+      in.wrong({"views", name, "by_value"},
+               "expected a client program, found the protocol " + d.protocol->name, true);
   }
 }
 

@@ -99,8 +99,11 @@ Result<std::unique_ptr<exec::Connector>> resp_connector(const exec::ProtocolCont
 }  // namespace
 
 exec::ClientProtocol resp_client_protocol() {
-  exec::ClientProtocol made{"resp", with_stock_calls({f::read, f::write, f::cas, f::delete_}),
-                            credential_options(""), resp_connector};
+  exec::ClientProtocol made{"resp",
+                            with_stock_calls({f::read, f::write, f::cas, f::delete_}),
+                            credential_options(""),
+                            resp_connector,
+                            {f::put_ttl}};
   made.options.insert(made.options.end(),
                       {{"reads", "primary"}, {"wait", "0"}, {"cluster", "false"}});
   return made;

@@ -190,6 +190,11 @@ RedisCommand redis_command_of(const Op& op, const RedisClientOptions& options) {
   if (op.f == f::add) return {"SADD", key, stored(op.value)};
   if (op.f == f::increment) return {"INCRBY", key, stored(op.value)};
   if (op.f == f::generate) return {"INCR", key};
+  if (op.f == f::put_ttl) {
+    const auto& parts = op.value.as_array();
+    return parts[1] == Value(0) ? RedisCommand{"SET", key, stored(parts[0])}
+                                : RedisCommand{"SET", key, stored(parts[0]), "PX", stored(parts[1])};
+  }
   if (op.f == f::transfer)
     return {"EVAL", kTransferScript, "1", key, std::string(op.value.text_or("from", "")),
             std::string(op.value.text_or("to", "")), stored(op.value["amount"])};

@@ -16,7 +16,8 @@ namespace fs = std::filesystem;
 constexpr const char* kNeverData[] = {
     "node.log",       "agent.log",      "client.log", "*.clock*",
     ".unsynced-*",    "/proc",          "/sys",       "/dev/shm/*faketime*",
-    "/dev/shm/sem.*", "*/hsperfdata_*", "*.pid",      "sdk-output.jsonl"};
+    "/dev/shm/sem.*", "*/hsperfdata_*", "*.pid",      "sdk-output.jsonl",
+    "commands.log",   "diagnose.log",   "fetch.log",  ".daemon-*"};
 
 std::vector<fs::path> files_written_by(pid_t process) {
   const fs::path proc = fs::path("/proc") / std::to_string(process);

@@ -15,7 +15,8 @@ TEST(StrayFileSearch, FindsDataBesideTheDataFolderButNoLogsOrConfiguration) {
     std::filesystem::create_directory(node.path(folder));
   std::ofstream(node.path("config")) << "x";
   const StrayFiles strays(node.path("data"), "store.log\ntmp/\n");
-  for (const char* file : {"data/db", "tmp/a", "store.log", "node.log", "store.pid"})
+  for (const char* file :
+       {"data/db", "tmp/a", "store.log", "node.log", "commands.log", "store.pid"})
     std::ofstream(node.path(file)) << "x";
   EXPECT_EQ(strays.find({}).size(), 0U);
   std::ofstream(node.path("wal/1.log")) << "x";

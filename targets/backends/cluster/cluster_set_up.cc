@@ -12,7 +12,8 @@ constexpr Nanos kBootstrapPause = milliseconds(250);  // between two attempts
 void ClusterState::set_up(int stage, const Callback<void>& done) {
   struct Progress {
     size_t left;
-    std::optional<Error> failure, silence;  // a failure is the likely cause of a silent node
+    bool has_failed = false;
+    std::optional<Error> silence;  // it waits for the other steps, whose failure would be its cause
   };
   if (closing)
     return answer<void>(done, environment_error("the run ended before all nodes had started"));
@@ -29,14 +30,17 @@ void ClusterState::set_up(int stage, const Callback<void>& done) {
   if (auto command = target.node_commands().bootstrap(layout); command && is_last)
     bootstraps.emplace_back(0, std::move(*command));
   if (origin == Origin::kRestoredFiles) bootstraps.clear();
+  if (origin == Origin::kEmptied && stage == 0) layout.bootstrap->text.clear();
   const auto progress = std::make_shared<Progress>(Progress{nodes.size() + bootstraps.size()});
   const auto finish = [self = shared_from_this(), progress, stage, is_last,
                        done](const Result<void>& step) {
-    if (!step && !progress->failure) progress->failure = step.error();
-    self->set_up_failed |= !step;
+    if (progress->has_failed) return;
+    if (!step) {
+      progress->has_failed = self->set_up_failed = true;
+      return done(step);
+    }
     if (--progress->left > 0) return;
-    if (const auto& problem = progress->failure ? progress->failure : progress->silence)
-      return done(*problem);
+    if (progress->silence) return done(*progress->silence);
     is_last ? done({}) : self->set_up(stage + 1, done);
   };
   for (const int node : nodes) {
@@ -64,13 +68,23 @@ void ClusterState::bootstrap(int node, const CommandSpec& command, Nanos limit,
     if (member.running || !member.prepared) continue;  // or of a later stage
     if (member.restart != Restart::kNone && loop.now() < limit) return again(limit);
     if (member.starting) return again(loop.now() + options.ready_within);
-    return done(environment_error("bootstrap: " + member.hand->name() + " is not running"));
+    return done(environment_error(early_exit_text(static_cast<int>(&member - members.data()))));
   }
-  run(node, {command}, [self = shared_from_this(), limit, again, done](const Result<void>& ran) {
+  const auto ended = [self = shared_from_this(), limit, again, done](const Result<void>& ran) {
     if (ran) return done(ran);
     if (self->loop.now() < limit) return again(limit);
     done(environment_error("bootstrap: " + ran.error().message));
-  });
+  };
+  run(node, {command}, ended, "",
+      std::bind_front(&ClusterState::keep_bootstrap_output, shared_from_this()));
+}
+
+void ClusterState::keep_bootstrap_output(const std::string& printed) {
+  BootstrapOutput& kept = *layout.bootstrap;
+  if (!kept.text.empty()) return;
+  kept.text = printed.substr(0, printed.find_last_not_of(" \t\r\n") + 1);
+  // Those that asked for a status were started without it.
+  if (kept.is_used && target.client_programs() != nullptr) target.client_programs()->renew();
 }
 
 void ClusterState::prepare(int node, const Callback<Effect>& done) {

@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "targets/api/last_lines.h"
 #include "targets/backends/cluster/member_changes.h"
 #include "targets/backends/cluster/node_cluster.h"
 
@@ -43,7 +44,9 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
   struct Member {
     std::unique_ptr<DaemonHost> hand;
     std::string daemon;  // its name on the node
-    std::string last_logged;
+    LastLines last_logged;
+    ProcessEnd last_end;
+    std::string lacks_command;  // why after_start has not succeeded since its start; empty: it has
     bool running = false;
     bool paused = false;
     bool prepared = false;
@@ -105,7 +108,8 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
   int backups = 0;
   Origin origin = Origin::kNew;
   bool closing = false;
-  bool set_up_failed = false;                  // so no node is awaited any longer
+  bool set_up_failed = false;  // so no node is awaited any longer
+  bool told_of_silence = false;
   Nanos faults_ended = kNever, restart_limit;  // NodeCluster::limit_restarts
 
   const std::string& name(int node) const { return layout.nodes[node].name; }
@@ -152,6 +156,9 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
   void spawn(int node, const Callback<void>& done);
   // Asks for its status until it answers, it dies, or the time is up.
   void await_answer(int node, Nanos limit, const Callback<Effect>& done);
+  void run_after_start(int node, int starts);
+  std::string silence_text(int node, const Error& status) const;
+  std::string early_exit_text(int node) const;
   // With a grace period, SIGTERM comes first.
   void kill(int node, const Callback<Effect>& done, Nanos grace = {});
   void confirm_down(int node, const std::string& how, const Callback<Effect>& done);
@@ -163,8 +170,10 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
   void erase(int node, const Layout& cluster, const Callback<void>& done);
   void start_joining(int node, const Callback<Effect>& done) override;
   // One after the other, up to the first that fails.
-  void run(int node, std::vector<CommandSpec> commands, const Callback<void>& done,
-           const char* advice_after_timeout = "");
+  void run(
+      int node, std::vector<CommandSpec> commands, const Callback<void>& done,
+      const char* advice_after_timeout = "",
+      const std::function<void(const std::string&)>& printed = [](const std::string&) {});
 
   // --- node_events.cc
   void listen(int node);
@@ -192,6 +201,7 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
   void set_up(int stage, const Callback<void>& done);
   // Repeated until it succeeds, because a daemon that runs may not be listening yet.
   void bootstrap(int node, const CommandSpec& command, Nanos limit, const Callback<void>& done);
+  void keep_bootstrap_output(const std::string& printed);
   // Once, before the first start.
   void prepare(int node, const Callback<Effect>& done);
   // One after the other, from this one on.

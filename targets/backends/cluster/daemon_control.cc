@@ -5,6 +5,8 @@
 namespace assay {
 namespace {
 
+constexpr Nanos kUsualStart = seconds(3);  // then the user is told what is awaited
+
 std::string describe_end(const ProcessEnd& end) {
   return end.signal ? "signal " + std::to_string(end.signal) : "code " + std::to_string(end.code);
 }
@@ -70,33 +72,72 @@ void ClusterState::spawn(int node, const Callback<void>& done) {
     member.past_own = {};
     ++member.starts;
     self->options.hooks.started(node);
+    self->run_after_start(node, member.starts);
     if (member.restarting_since != kNever) self->watch_restarted(node, member.starts);
     done({});
   });
 }
 
+// Repeated until it succeeds, because the daemon may not be listening yet.
+void ClusterState::run_after_start(int node, int starts) {
+  Member& member = members[node];
+  if (closing || !member.running || member.starts != starts) return;
+  const auto command = version_of(node).node_commands().after_start(layout, layout.nodes[node]);
+  if (!command) return;
+  const auto ended = [self = shared_from_this(), node, starts](const Result<void>& ran) {
+    if (self->members[node].starts != starts) return;
+    self->members[node].lacks_command = ran ? "" : ran.error().message;
+    if (!ran)
+      self->loop.at(self->loop.now() + kPoll * 4, [=] { self->run_after_start(node, starts); });
+  };
+  if (member.lacks_command.empty()) member.lacks_command = "it has not ended";
+  if (command->argv.empty())
+    return ended(environment_error("bootstrap has printed nothing for {bootstrap}"));
+  run(node, {*command}, ended);
+}
+
+// After a first start, the description is a likelier cause than the store.
+std::string ClusterState::silence_text(int node, const Error& status) const {
+  const NodeInfo& info = layout.nodes[node];
+  const std::string text = name(node) + " was started but is not responding: " + status.message;
+  if (members[node].starts > 1) return text;
+  const std::string advice =
+      members[node].lacks_command.empty() ? target.daemons()->advice_on_silence(info) : "";
+  return fmt::format(
+      "{}; {} (the server's log: nodes/{}/node.log)", text,
+      advice.empty() ? "it was asked at " + endpoint(info.address, info.client_port) : advice,
+      info.name);
+}
+
+std::string ClusterState::early_exit_text(int node) const {
+  const std::string last = members[node].last_logged.text();
+  return fmt::format("{0} exited before it responded, with {1}{2} (its log: nodes/{0}/node.log)",
+                     name(node), describe_end(members[node].last_end),
+                     last.empty() ? "" : ": " + Value(last).to_json());
+}
+
 void ClusterState::await_answer(int node, Nanos limit, const Callback<Effect>& done) {
   target.status(
       loop, layout.nodes[node],
-      [self = shared_from_this(), node, limit, done](const Result<Value>& status) {
+      [self = shared_from_this(), node, limit, done](Result<Value> status) {
+        if (const std::string& lack = self->members[node].lacks_command; !lack.empty())
+          status = environment_error("after_start: " + lack);
         if (status) return done(Effect{true, true, self->name(node) + " is responding"});
         if (!self->members[node].running && self->members[node].restart == Restart::kNone) {
           if (self->members[node].asked)
             return done(Effect{true, false, self->name(node) + " was killed again"});
           if (self->members[node].fell && self->members[node].has(&NodeFault::ends_daemon))
             return done(Effect{true, false, self->name(node) + " stopped under another fault"});
-          const std::string& last = self->members[node].last_logged;
-          return done(environment_error(
-              self->name(node) + " exited before it responded: see its log in the run's nodes/" +
-              self->name(node) +
-              (last.empty() ? ""
-                            : ", which has the line " + Value(last.substr(0, 200)).to_json())));
+          return done(environment_error(self->early_exit_text(node)));
         }
-        if (self->loop.now() >= limit || self->set_up_failed) {
-          return done(Effect{
-              true, false,
-              self->name(node) + " was started but is not responding: " + status.error().message});
-        }
+        if (self->loop.now() >= limit || self->set_up_failed)
+          return done(Effect{true, false, self->silence_text(node, status.error())});
+        if (self->members[node].starts == 1 &&
+            self->loop.now() >= limit - self->options.ready_within + kUsualStart &&
+            !std::exchange(self->told_of_silence, true))
+          self->options.hooks.awaited(fmt::format("waiting for up to {} (ready.within): {}",
+                                                  format_duration(self->options.ready_within),
+                                                  self->silence_text(node, status.error())));
         self->loop.at(self->loop.now() + kPoll,
                       [self, node, limit, done] { self->await_answer(node, limit, done); });
       });
@@ -188,13 +229,14 @@ void ClusterState::start_joining(int node, const Callback<Effect>& done) {
 }
 
 void ClusterState::run(int node, std::vector<CommandSpec> commands, const Callback<void>& done,
-                       const char* advice_after_timeout) {
+                       const char* advice_after_timeout,
+                       const std::function<void(const std::string&)>& printed) {
   if (commands.empty()) return answer<void>(done, Result<void>());
   const CommandSpec first = std::move(commands.front());
   commands.erase(commands.begin());
   agent(node).run(first, [self = shared_from_this(), node, program = first.argv[0],
                           limit = first.deadline, rest = std::move(commands), done,
-                          advice_after_timeout](const Result<CommandOutput>& ran) {
+                          advice_after_timeout, printed](const Result<CommandOutput>& ran) {
     if (!ran) return done(ran.error());
     if (std::string why = complaint(program, *ran); !why.empty()) {
       if (ran->timed_out)
@@ -203,7 +245,8 @@ void ClusterState::run(int node, std::vector<CommandSpec> commands, const Callba
         why += " (all its output: nodes/" + self->name(node) + "/commands.log)";
       return done(environment_error(why));
     }
-    self->run(node, rest, done, advice_after_timeout);
+    printed(ran->out);
+    self->run(node, rest, done, advice_after_timeout, printed);
   });
 }
 

@@ -69,6 +69,8 @@ NodeCluster::~NodeCluster() { state_->closing = true; }
 
 void NodeCluster::set_up(Callback<void> done) { state_->set_up(0, done); }
 
+std::string NodeCluster::early_exit_text(int node) const { return state_->early_exit_text(node); }
+
 void NodeCluster::check_member_list(Callback<void> done) {
   const auto checked = after_all(state_->changes.size(), std::move(done));
   for (auto& [group, changes] : state_->changes) changes.check_list(state_, checked);

@@ -35,6 +35,7 @@ struct NodeClusterOptions {
     // Instead, if it will be restarted: Daemons::restart_delay.
     std::function<void(int node, int code)> exited_as_planned = [](int, int) {};
     std::function<void(int node, std::string_view line)> logged;
+    std::function<void(const std::string& what)> awaited = [](const std::string&) {};  // by a slow set-up, once
     std::function<void(int node, const std::string& text)> diagnosed;  // Target::diagnosis
     std::function<void(int node, const std::string& output)> command_failed =
         [](int, const std::string&) {};
@@ -85,6 +86,7 @@ class NodeCluster : public Cluster,
 
   // Starts the daemon on every node, stage by stage, and is done when every one answers its status.
   void set_up(Callback<void> done);
+  std::string early_exit_text(int node) const;  // with its last lines
   // Before a membership fault: learns how many nodes vote. An error says why a list is of no use.
   void check_member_list(Callback<void> done);
   // Lists the voters from now on (Membership::is_observed). Done after a first attempt in each group,

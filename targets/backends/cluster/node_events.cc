@@ -70,6 +70,7 @@ void ClusterState::note_exit(int node, ProcessEnd end, bool asked) {
   Member& member = members[node];
   member.running = member.paused = false;
   member.asked = asked;
+  member.last_end = end;
   const bool struck = member.falls(end) || is_out(node);
   const bool falls = struck || !member.allow_exit.empty();
   if (!asked && !falls && !closing && plan_restart(node, end))
@@ -109,10 +110,7 @@ void ClusterState::tail(int node, const std::string& path) {
     if (line.text.find("LeakSanitizer has encountered a fatal error") != std::string::npos)
       unread(node,
              "LeakSanitizer gave up, so leaks went unreported; it cannot work in a traced process");
-    // An indented line, such as a stack frame, says less than the one that it continues.
-    std::string& last = state->members[node].last_logged;
-    const bool indented = line.text.starts_with('\t') || line.text.starts_with("  ");
-    if (last.empty() || (!line.text.empty() && !indented)) last = line.text;
+    state->members[node].last_logged.add(line.text + "\n");
     state->options.hooks.logged(node, line.text);
     if (state->log_reader) state->log_reader(node, line);
   });

@@ -12,6 +12,7 @@ constexpr Nanos kGreetingTime = seconds(12);  // it may have to tidy up behind o
 constexpr Nanos kCloseTime = seconds(10);
 constexpr int kMaxUnansweredBeats = 4;  // then the fifth second is over
 constexpr int kBeatsOfSilence = 3;
+constexpr int kBeatsAtWork = 60;
 
 std::string text_of(const nlohmann::json& object, const char* key) {
   const auto it = object.find(key);
@@ -129,7 +130,8 @@ void AgentLink::on_hello(const Json& hello) {
 
 void AgentLink::beat() {
   if (state_ == State::kGone) return;
-  if (unanswered_beats_ >= kMaxUnansweredBeats + options_.grace / agent::kBeatInterval) {
+  if (unanswered_beats_ >= kMaxUnansweredBeats + options_.grace / agent::kBeatInterval &&
+      (unanswered_beats_ >= kBeatsAtWork || !options_.is_at_work(pid_))) {
     report(ConnectionState::kLost);
     carrier_->kill();
     return lose("did not answer for " + std::to_string(unanswered_beats_) + " s");
@@ -243,10 +245,16 @@ void AgentLink::close(std::function<void(Result<void>)> done) {
       self->close_result_ = environment_error(text_of(*reply, "heal_error"));
     self->carrier_->end_input();
   });
-  after(kCloseTime + options_.grace, [](AgentLink& link) {
+  await_exit(kCloseTime + options_.grace, {});
+}
+
+void AgentLink::await_exit(Nanos more, Nanos so_far) {
+  after(more, [waited = so_far + more](AgentLink& link) {
     if (link.state_ != State::kClosing) return;
+    if (waited < agent::kBeatInterval * kBeatsAtWork && link.options_.is_at_work(link.pid_))
+      return link.await_exit(agent::kBeatInterval, waited);
     link.carrier_->kill();
-    link.lose("did not exit within " + format_duration(kCloseTime + link.options_.grace));
+    link.lose("did not exit within " + format_duration(waited));
   });
 }
 

@@ -53,6 +53,7 @@ class AgentLink : public std::enable_shared_from_this<AgentLink> {
   std::function<void()> bite(const Json& event);
   void send(const Json& line);
   void beat();
+  void await_exit(Nanos more, Nanos so_far);
   void after(Nanos delay, std::function<void(AgentLink&)> fn);
   void report(ConnectionState state);
   void lose(const std::string& why);

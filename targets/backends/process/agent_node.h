@@ -37,6 +37,8 @@ struct AgentNodeOptions {
   std::string control_address;  // the driver's; no cut may name it. Empty: there is none
   bool beat = true;             // false: the agent was started with --no-beat
   Nanos grace;                  // by which both sides bear silence longer than five seconds
+  // Whether a silent agent can be seen to be at work. It then gets up to a minute.
+  std::function<bool(int pid)> is_at_work = [](int) { return false; };
   std::function<void(ConnectionChange)> on_connection = [](ConnectionChange) {};  // before on_lost
 };
 

@@ -76,11 +76,14 @@ class AgentNodeTest : public testing::Test {
  protected:
   AgentNodeTest() { connect(); }
 
+  bool is_at_work = false;
+
   void connect(const std::string& address = "10.0.0.1") {
     node = std::make_unique<AgentNode>(
         loop,
         AgentNodeOptions{
-            .name = "n1", .address = address, .run_id = "r", .control_address = "10.0.0.9"});
+            .name = "n1", .address = address, .run_id = "r", .control_address = "10.0.0.9",
+            .is_at_work = [this](int) { return is_at_work; }});
     wire = std::make_shared<Wire>();
     greeted.clear();
     node->connect(std::make_unique<WireCarrier>(wire),
@@ -190,6 +193,15 @@ TEST_F(AgentNodeTest, BeatsEverySecondAndLosesAnAgentThatDoesNotAnswer) {
   run_for(milliseconds(200));
   EXPECT_EQ(lost, std::vector<std::string>{"did not answer for 4 s"});
   EXPECT_TRUE(wire->killed);
+}
+
+TEST_F(AgentNodeTest, ASilentAgentThatIsAtWorkGetsAMinute) {
+  is_at_work = true;
+  wire->hello();
+  run_for(seconds(59));
+  EXPECT_TRUE(lost.empty());
+  run_for(seconds(3));
+  EXPECT_EQ(lost, std::vector<std::string>{"did not answer for 60 s"});
 }
 
 TEST_F(AgentNodeTest, TheLossOfTheAgentIsToldOnceAndEndsEveryRequestOnce) {

@@ -1,5 +1,6 @@
 #include "targets/backends/process/local/local_node.h"
 
+#include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <utility>
 #include <vector>
@@ -52,7 +53,10 @@ class Starting : public std::enable_shared_from_this<Starting> {
                                .address = is_private_ ? node_address(index_) : "127.0.0.1",
                                .run_id = options.run_id,
                                .control_address = is_private_ ? driver_address() : "",
-                               .beat = options.beat});
+                               .beat = options.beat,
+                               .is_at_work = [](int pid) {
+                                 return !std::ranges::all_of(agent::threads_of({pid}), agent::is_stopped);
+                               }});
   }
 
   void begin(std::unique_ptr<AgentCarrier> carrier) {
