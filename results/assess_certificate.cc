@@ -41,8 +41,13 @@ void add_certificate_caveats(const Certificate& certificate, Conclusion& conclus
 }  // namespace
 
 std::string stop_text(const SuiteStop& stop) {
-  constexpr const char* kCauses[] = {"",         "--max-time",  "--fail-fast",
-                                     "a signal", "a full disk", "a lost host"};
+  constexpr const char* kCauses[] = {"",
+                                     "--max-time",
+                                     "--fail-fast",
+                                     "a signal",
+                                     "a full disk",
+                                     "a lost host",
+                                     "a store that cannot start"};
   if (stop.cause == StopCause::kNone) return "";
   return fmt::format("stopped by {} after {}{}", kCauses[static_cast<size_t>(stop.cause)],
                      format_duration(seconds(std::llround(to_seconds(stop.after)))),

@@ -101,7 +101,7 @@ Value budget_to_value(const CertificateBudget& budget) {
   return Value::object(std::move(members));
 }
 
-constexpr std::string_view kStopCauseNames[] = {"none", "max-time", "fail-fast", "signal", "full-disk", "lost-host"};
+constexpr std::string_view kStopCauseNames[] = {"none", "max-time", "fail-fast", "signal", "full-disk", "lost-host", "no-start"};
 
 Value stop_to_value(const SuiteStop& stop) {
   Members members;

@@ -81,7 +81,7 @@ struct PlannedCase {
 
 // Why a suite ended before its profile did, in rising order of severity. The profile's own target
 // time and time budget are no such cause.
-enum class StopCause { kNone, kMaxTime, kFailFast, kSignal, kFullDisk, kLostHost };
+enum class StopCause { kNone, kMaxTime, kFailFast, kSignal, kFullDisk, kLostHost, kNoStart };
 
 struct SuiteStop {
   StopCause cause = StopCause::kNone;

@@ -490,7 +490,7 @@ constexpr std::string_view kCertificate = R"json({
                      "beyond_claims": {"type": "boolean"}, "settings": {"type": "object", "additionalProperties": {"type": "string"}}}
     }},
     "stop": {"title": "what ended the suite before its profile did", "type": "object", "required": ["cause"], "properties": {
-      "cause": {"enum": ["none", "max-time", "fail-fast", "signal", "full-disk", "lost-host"]},
+      "cause": {"enum": ["none", "max-time", "fail-fast", "signal", "full-disk", "lost-host", "no-start"]},
       "after_ms": {"type": "integer", "minimum": 0, "maximum": 9223372036854},
       "planned_ms": {"type": "integer", "minimum": 0, "maximum": 9223372036854}
     }},

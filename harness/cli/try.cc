@@ -25,6 +25,7 @@ int try_verb(TryArgs args) {
     plan = make_trial_plan(spec);
   }
   if (!plan) return fail(plan.error());
+  give_retries_time(*plan);
   Console console(
       {.json = args.voice.json, .verbosity = args.voice.verbosity, .color = args.voice.color});
   auto folder = RunFolder::create(
@@ -49,11 +50,7 @@ int try_verb(TryArgs args) {
   }
   if (args.voice.json) std::printf("%s\n", trial_json(result).to_json().c_str());
   if (result.interrupted) return kExitInterrupted;
-  console.say(result.conforms() ? std::string(plan->target->name()) +
-                                      (result.lacks_probe ? " conforms without faults; its use of fail and info was not tried"
-                                                      : " conforms: its client reports outcomes correctly")
-                                : std::string(plan->target->name()) +
-                                      " does not conform: fix the problems above before relying on a verdict");
+  console.say(std::string(plan->target->name()) + " " + trial_conclusion(result));
   return result.conforms() ? kExitValid : kExitInvalid;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 
@@ -146,7 +147,8 @@ void AgingLoad::read(const FillSource& source, FillKey key) {
     if (is_paced) next_list_ = store_.now() + (store_.now() - begin) * (answer.ok() ? 8 : 1);
     for (FillKey at = keys.first; const FillVersion found : answer.versions) {
       if (found == kForeignVersion ||
-          (!store_.may_lag(source) && !store_.ledger().is_current(at, found))) {
+          (!store_.may_lag(source) && !store_.ledger().is_current(at, found) &&
+           !store_.plan().target->claims().leased_reads)) {
         const KeyMismatch wrong = store_.mismatch(at, found, answer.text);
         return on_wrong_answer_(
             {.kind = source.view == nullptr ? CopyKind::kKeys : CopyKind::kView,

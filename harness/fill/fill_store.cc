@@ -73,6 +73,9 @@ std::string FillStore::key_name(FillKey key) const {
 
 Value FillStore::value_of(FillKey key, FillVersion version) const {
   if (version == kAbsentVersion) return {};
+  if (key < kFirstFillKey)
+    for (const auto& [value, number] : adopted_[key].versions)
+      if (number == version) return value;
   const Value number = version * kVersionFactor + key;
   return plan_.fill.is_padded ? padding_.encode({}, number) : number;
 }
@@ -192,7 +195,33 @@ void FillStore::read_rows(FillRange keys, const Value& rows, FillAnswer& answer)
   }
 }
 
+// Under which of these versions the index has the key.
+void FillStore::look_up(const FillSource& source, FillKey key, std::vector<FillVersion> left,
+                        FillVersion found, Done done) {
+  const FillVersion version = left.back();
+  left.pop_back();
+  send({key}, source.node, look_up_value(source.view->name, value_of(key, version)),
+       [=, this, done = std::move(done)](const Op& completion, FillAnswer answer) mutable {
+         if (!answer.ok()) return done(answer);
+         for (const Value& row : completion.value.as_array())
+           if (row.as_array()[0].as_text() == key_name(key))
+             found = found == kAbsentVersion ? version : kRepeatedVersion;
+         answer.versions = {found};
+         left.empty() ? done(answer) : look_up(source, key, left, found, done);
+       });
+}
+
 void FillStore::read(const FillSource& source, FillRange keys, Done done) {
+  if (source.by_value()) {
+    constexpr FillVersion kRecentVersions = 8;  // under which a stale row is looked for
+    std::set<FillVersion> versions;
+    for (const FillVersion possible : ledger_.versions(keys.first)) versions.insert(possible);
+    for (FillVersion age = 0; age < kRecentVersions; ++age)
+      versions.insert(std::max(1, ledger_[keys.first].issued - age));
+    versions.erase(kAbsentVersion);
+    return look_up(source, keys.first, {versions.begin(), versions.end()}, kAbsentVersion,
+                   std::move(done));
+  }
   Op op{.f = source.lists ? f::list : f::read,
         .key = Symbol(keys.count > 1 ? block_prefix(keys.first) : key_name(keys.first))};
   if (source.view != nullptr) op = {.f = f::list_view, .key = op.key, .value = source.view->name};
@@ -222,9 +251,7 @@ std::string FillStore::source_name(const FillSource& source) const {
 std::string FillStore::version_name(FillKey key, FillVersion version) const {
   if (version == kAbsentVersion) return "nothing";
   if (version == kRepeatedVersion) return "two rows";
-  if (key < kFirstFillKey)
-    for (const auto& [value, number] : adopted_[key].versions)
-      if (number == version) return fmt::format("the value {:.60}", value.to_json());
+  if (key < kFirstFillKey) return fmt::format("the value {:.60}", value_of(key, version).to_json());
   return fmt::format("version {}", version);
 }
 

@@ -29,9 +29,10 @@ struct FillSource {
   bool lists = false;  // whole blocks, instead of single keys
   const StoreView* view = nullptr;
 
+  bool by_value() const { return view != nullptr && view->by_value; }
+  bool gets_block_of(FillKey key) const { return lists && key >= kFirstFillKey && !by_value(); }
   FillRange range_with(FillKey key) const {
-    return lists && key >= kFirstFillKey ? FillRange{key - key % kFillBlock, kFillBlock}
-                                         : FillRange{key};
+    return gets_block_of(key) ? FillRange{key - key % kFillBlock, kFillBlock} : FillRange{key};
   }
 };
 
@@ -75,7 +76,8 @@ class FillStore {
   void adopt(FillKey place, Symbol key);
   FillVersion version_of(FillKey place, const Value& stored);  // of such a key; new if the value is
 
-  // Each is one request. A change must not overlap another request for its keys.
+  // Each is one request, unless it reads an index of values. A change must not overlap another
+  // request for its keys.
   void change(FillChange how, FillRange keys, int node, Done done);
   void read(const FillSource& source, FillRange keys, Done done);
   void send(FillRange keys, int node, Op op, std::function<void(const Op&, FillAnswer)> done);
@@ -104,6 +106,8 @@ class FillStore {
   std::string version_name(FillKey key, FillVersion version) const;
   Value value_of(FillKey key, FillVersion version) const;
   FillVersion version_in(FillKey key, const Value& stored, FillAnswer& answer) const;
+  void look_up(const FillSource& source, FillKey key, std::vector<FillVersion> left,
+               FillVersion found, Done done);
   void read_rows(FillRange keys, const Value& rows, FillAnswer& answer) const;
 
   Loop& loop_;

@@ -101,9 +101,11 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
     });
   }
 
-  const StoreView* next_view(bool synchronous) {
+  // An index of values can only be asked once the ledger knows what the backup had.
+  const StoreView* next_view(bool with_the_keys) {
     for (const StoreView& view : store_.views())
-      if (view.synchronous == synchronous && views_read_.insert(&view).second) return &view;
+      if ((view.synchronous && !view.by_value) == with_the_keys && views_read_.insert(&view).second)
+        return &view;
     return nullptr;
   }
 
@@ -153,26 +155,29 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
     for (FillKey key = 0; key < ledger.size(); ++key)
       if (copy_[key] != ledger[key].version)
         ledger.add(key, copy_[key], {store_.now(), store_.now()});
-    read_lagging_views();
+    read_other_views();
   }
 
   // A feed's sink need not be part of a backup, so one that differs is no violation.
-  void read_lagging_views() {
+  void read_other_views() {
     SweepRequest request = site_.sweep;
     request.view = next_view(false);
     if (request.view == nullptr) return audit();
     request.timeout = std::max(request.timeout, request.view->within + seconds(1));
-    sweep_fill(store_, request,
-               [self = shared_from_this(), view = request.view](const CopyCheck& swept) {
-                 if (swept.flaw != CopyFlaw::kNone) {
-                   self->site_.give_up_view(view->name);
-                   self->undeclared_ = fmt::format(
-                       "was restored, but its view {} did not come back: let actions.{}.restore "
-                       "rebuild it ({})",
-                       view->name, self->call_.kind, swept.text);
-                 }
-                 self->read_lagging_views();
-               });
+    sweep_fill(store_, request, [self = shared_from_this(), view = request.view](CopyCheck swept) {
+      if (swept.flaw != CopyFlaw::kNone && view->synchronous) {
+        swept.text = "was restored, and " + swept.text;
+        return self->conclude(swept);
+      }
+      if (swept.flaw != CopyFlaw::kNone) {
+        self->site_.give_up_view(view->name);
+        self->undeclared_ = fmt::format(
+            "was restored, but its view {} did not come back: let actions.{}.restore "
+            "rebuild it ({})",
+            view->name, self->call_.kind, swept.text);
+      }
+      self->read_other_views();
+    });
   }
 
   void audit() {

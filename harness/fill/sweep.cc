@@ -80,7 +80,7 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
   }
 
   bool should_ask(const Pass& pass, FillKey key) const {
-    if (pass.source.lists && key >= kFirstFillKey) return true;
+    if (pass.source.gets_block_of(key)) return true;
     if (store_.ledger()[key].issued == 0 || is_optional(pass)) return false;
     return must_read(key) || (store_.now() - pass.began < request_.read_time &&
                               !(answered_[0][key] && seen_[pass.source.node][key]));
@@ -291,6 +291,13 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
 }  // namespace
 
 void sweep_fill(FillStore& store, SweepRequest request, std::function<void(CopyCheck)> done) {
+  // An index of values is asked for each key and version singly, so it gets a sample of the blocks.
+  constexpr size_t kLookedUpBlocks = 16;
+  if (request.view != nullptr && request.view->by_value)
+    std::erase_if(request.blocks,
+                  [stride = request.blocks.size() / kLookedUpBlocks + 1](FillKey block) {
+                    return block >= kFirstFillKey && block / kFillBlock % stride != 0;
+                  });
   const auto sweep = std::make_shared<FillSweep>(store, std::move(request), std::move(done));
   store.on_stop([sweep] { sweep->stop(); });
   store.after({}, [sweep] { sweep->tick(); });

@@ -247,6 +247,26 @@ Design draw_design_with_restores(uint64_t seed) {
   return design;
 }
 
+Design draw_design_with_clients(uint64_t seed) {
+  Rng rng = Rng(seed).stream("clients");
+  Clients clients{.route = rng.chance(2, 3), .can_hold = rng.chance(1, 2)};
+  if (clients.route) clients.retries = static_cast<Retries>(rng.below(3));
+  if (rng.chance(1, 3)) clients.stuck = static_cast<Stuck>(rng.between(1, 3));
+  const auto suits = [&](const Design& design) {
+    // A second append shows for certain.
+    if (clients.retries == Retries::kUnsafe && (design.flaw || design.data != Data::kLog))
+      return false;
+    // Such a client hides a node that does not serve, and the store takes a repetition for a retry.
+    return !clients.route ||
+           (design.elects() && (!design.flaw || (design.flaw->scope != FlawScope::kOneNode &&
+                                                 design.flaw->effect != FlawEffect::kRepeat)));
+  };
+  Design design = draw_design(rng.next());
+  while (!suits(design)) design = draw_design(rng.next());
+  design.clients = clients;
+  return design;
+}
+
 std::string to_string(const Design& design) {
   const Quirks& quirks = design.quirks;
   std::string text = fmt::format(
@@ -266,6 +286,13 @@ std::string to_string(const Design& design) {
   if (design.routers > 0)
     text += fmt::format("; {} shards behind {} routers", design.shards, design.routers);
   text += changes_of(design);
+  if (const auto& clients = design.clients)
+    text +=
+        fmt::format("; client programs{}{}{}{}", clients->route ? " that route" : "",
+                    clients->route && clients->can_hold ? " or are held" : "",
+                    name_in(clients->retries, {"", ", safe retries", ", unsafe retries"}),
+                    name_in(clients->stuck, {"", ", the first hangs", ", the first fails changes",
+                                             ", the first loses a node"}));
   text += name_in(
       design.copies.flaw,
       {"", "; loses cold keys", "; torn backups", "; outdated backups", "; short backups",

@@ -119,6 +119,21 @@ struct Copies {
   bool view_repeats_rows = false;  // it adds a key's new row long before it drops the old one
 };
 
+enum class Retries : uint8_t {
+  kNever,
+  kSafe,    // the store answers a repeated request with its first result
+  kUnsafe,  // it claims so, and applies the request again
+};
+enum class Stuck : uint8_t { kNever, kHangs, kFailsChanges, kHangsForOneNode };
+
+// Of a store whose clients are programs.
+struct Clients {
+  bool route = false;  // to another node, if theirs refuses or is silent
+  bool can_hold = false;
+  Retries retries = Retries::kNever;
+  Stuck stuck = Stuck::kNever;  // what becomes of a run's first program after some seconds
+};
+
 struct Design {
   Shape shape;
   Data data;
@@ -145,7 +160,10 @@ struct Design {
   std::string sides;              // of a long partition in a first test case: "n1+n4/n2+n3"
 
   Copies copies = {};
+  std::optional<Clients> clients = {};
 
+  Retries retries() const { return clients ? clients->retries : Retries::kNever; }
+  bool is_correct() const { return !flaw && retries() != Retries::kUnsafe; }
   int replicas() const { return shape == Shape::kOneNode ? 1 : kVoters + non_voters.count; }
   int nodes() const { return shards * replicas() + routers; }
   bool elects() const { return shape == Shape::kQuorum || shape == Shape::kLeaderOnly; }
@@ -160,6 +178,8 @@ Design draw_changing_design(uint64_t seed);
 Design draw_design_with_copies(uint64_t seed);
 // A store with backups. Its flaw, if any, is of the later CopyBugs or begins with a restore.
 Design draw_design_with_restores(uint64_t seed);
+// A store whose client programs may route, retry or get stuck.
+Design draw_design_with_clients(uint64_t seed);
 std::string to_string(const Design& design);
 
 }  // namespace assay::oracle

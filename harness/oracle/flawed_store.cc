@@ -8,7 +8,6 @@ namespace {
 using enum FlawEffect;
 
 bool is_final(const Op& op) { return op.extra["phase"] == Value("final"); }
-bool is_lookup(const Op& op) { return op.f == f::read || op.f == f::log_poll; }
 
 // What the manual allows: ten election timeouts, at least 4 s, and an operation's timeout.
 Nanos allowed_outage(const Design& design) {
@@ -196,8 +195,17 @@ Op FlawedStore::deliver(int node, const Op& request, Op answer) {
     acknowledged_.try_emplace(request.key, loop_.now());
   } else if (active_since_ != kNever && in_scope(node, request)) {
     falsify(request, answer);
+  } else if (design_.retries() == Retries::kUnsafe) {
+    note_repeated_records(answer);
   }
   return answer;
+}
+
+void FlawedStore::note_repeated_records(const Op& poll) {
+  std::set<int64_t> records;
+  for (const Value& record : poll.value.as_array())
+    if (!records.insert(record.as_array()[1].as_int()).second)
+      truth_.broken.insert(Guarantee::kLog);
 }
 
 void FlawedStore::falsify(const Op& request, Op& answer) {
@@ -212,10 +220,7 @@ void FlawedStore::falsify(const Op& request, Op& answer) {
     if (design_.tokens) answer.revision = Token(int64_t{0});
     if (is_final(request)) truth_.broken.insert(Guarantee::kCommitBeforeAck);
   } else if (has(kRepeat)) {
-    std::set<int64_t> records;
-    for (const Value& record : answer.value.as_array())
-      if (!records.insert(record.as_array()[1].as_int()).second)
-        truth_.broken.insert(Guarantee::kLog);
+    note_repeated_records(answer);
   } else if (has(kStopReplicating) && is_final(request)) {
     stale_in_the_end_ |= answer.value != store_.committed_value(request);
   }

@@ -52,6 +52,7 @@ class FlawedStore {
   bool writes_alone(int node, const Op& op);
   void report_host(sim::Machine& machine);
   void falsify(const Op& request, Op& answer);
+  void note_repeated_records(const Op& poll);
 
   const Design design_;
   Truth& truth_;

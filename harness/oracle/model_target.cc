@@ -3,14 +3,12 @@
 #include "checkers/history/claims.h"
 #include "checkers/history/fill_records.h"
 #include "checkers/history/vocabulary.h"
-#include "harness/oracle/model_cluster.h"
+#include "harness/oracle/model_client.h"
 #include "targets/adapters/operator_action.h"
 
 namespace assay {
 namespace oracle {
 namespace {
-
-constexpr Nanos kClientLatency = microseconds(300);
 
 class ModelProcess final : public sim::Process, raft::Daemon {
  public:
@@ -35,46 +33,18 @@ class ModelProcess final : public sim::Process, raft::Daemon {
   const int node_;
 };
 
-class ModelClient final : public Client {
- public:
-  ModelClient(Loop& loop, ModelCluster& store, int node, int* exits)
-      : loop_(loop), store_(store), node_(node), exits_(exits) {}
-
-  void invoke(const Op& op, std::function<void(Op)> done) override {
-    const Reply reply = [=, this, &loop = loop_, alive = std::weak_ptr(alive_)](const Op& answer) {
-      loop.at(loop.now() + kClientLatency, [=, this] {
-        if (!alive.expired()) done(store_.deliver(node_, op, answer));
-      });
-    };
-    if (exits_ != nullptr && op.f == f::cas) {
-      if (++*exits_ % 8 != 0) reply(complete(op, OpType::kInfo, {.cls = Symbol("client-ended")}));
-      return;
-    }
-    loop_.at(loop_.now() + kClientLatency, [op, reply, &store = store_, node = node_] {
-      sim::Machine* machine = store.ready_machine(node);
-      if (machine == nullptr) return reply(refusal(op, "refused"));
-      machine->in_process(machine->process(), [=, &store] { store.request(node, op, reply); });
-    });
-  }
-
- private:
-  Loop& loop_;
-  ModelCluster& store_;
-  const int node_;
-  int* const exits_;  // of broken clients; null if they work
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
-};
-
 class ModelTarget final : public Target,
                           public Daemons,
                           public Membership,
                           public CustomFaults,
+                          public ClientPrograms,
                           public sim::Program {
  public:
   ModelTarget(const Design& design, Truth& truth, uint64_t seed)
       : design_(design), truth_(truth), seed_(seed) {
     abilities_.daemons = this;
     abilities_.custom_faults = this;
+    if (design.clients) abilities_.client_programs = this;
     if (design.changes_members || is_observed()) abilities_.membership = this;
   }
 
@@ -93,7 +63,9 @@ class ModelTarget final : public Target,
             .replica_reads = !leader_only || design_.status,
             .leader_only = leader_only,
             .redelivery_time = seconds(2),
-            .no_op_keeps_token = design_.no_op_keeps_token};
+            .routing = design_.clients && design_.clients->route,
+            .no_op_keeps_token = design_.no_op_keeps_token,
+            .safe_retries = design_.retries() != Retries::kNever};
   }
   std::vector<Symbol> ops() const override {
     if (design_.data == Data::kLog) return {f::log_append, f::log_poll};
@@ -138,11 +110,16 @@ class ModelTarget final : public Target,
 
   void open_client(Loop& loop, const NodeInfo& node,
                    Callback<std::unique_ptr<Client>> done) override {
-    loop.post([&loop, &store = *store_on(loop), index = node.index, done,
-               exits = design_.broken_client ? &client_exits_ : nullptr] {
-      done(std::unique_ptr<Client>(std::make_unique<ModelClient>(loop, store, index, exits)));
-    });
+    open(loop, {.node = node.index, .is_first_program = !is_renewed_}, done);
   }
+  bool can_hold() const override { return design_.clients->route && design_.clients->can_hold; }
+  void open_held_client(Loop& loop, const NodeInfo& node, Opened done) override {
+    open(loop, {.node = node.index, .is_held = true}, done);
+  }
+  void open_new_program(Loop& loop, const NodeInfo& node, Opened done) override {
+    open(loop, {.node = node.index}, done);
+  }
+  void renew() override { is_renewed_ = true; }
   void status(Loop& loop, const NodeInfo& node, Callback<Value> done) override {
     const auto answer = [open = std::make_shared<Callback<Value>>(done)](Result<Value> status) {
       if (const auto first = std::exchange(*open, nullptr)) first(std::move(status));
@@ -211,6 +188,12 @@ class ModelTarget final : public Target,
   }
 
  private:
+  void open(Loop& loop, Session session, const Opened& done) {
+    loop.post([=, this, &loop] {
+      done(make_model_client(design_, loop, *store_on(loop), client_memory_, session));
+    });
+  }
+
   template <typename T>
   void ask(const Contact& contact, const Callback<T>& done, const auto& answer) {
     contact.loop.at(
@@ -238,7 +221,8 @@ class ModelTarget final : public Target,
   const Design design_;
   Truth& truth_;
   const uint64_t seed_;
-  int client_exits_ = 0;
+  ClientMemory client_memory_;
+  bool is_renewed_ = false;
   mutable std::shared_ptr<ModelCluster> store_;
 };
 

@@ -202,11 +202,17 @@ std::optional<Op> Replication::answer_no_op(const Op& op) {
 }
 
 Op Replication::commit(const Op& op) {
+  if (design_.retries() != Retries::kSafe || is_lookup(op)) return commit_anew(op);
+  if (!answers_.contains(op.index)) answers_[op.index] = commit_anew(op);
+  return answers_[op.index];
+}
+
+Op Replication::commit_anew(const Op& op) {
   if (const auto done = answer_no_op(op)) return *done;
   if (design_.quirks.revision_gaps && rng_.chance(1, 4))
     state_.apply({.f = f::write, .key = Symbol("internal"), .value = 0});
   Op done = state_.apply(op);
-  if (done.type == OpType::kOk && op.f != f::read && op.f != f::log_poll) log_.push_back(op);
+  if (done.type == OpType::kOk && !is_lookup(op)) log_.push_back(op);
   if (done.type == OpType::kOk && on_commit_) on_commit_(op);
   apply(leader_, lag(leader_));
   return done;

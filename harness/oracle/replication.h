@@ -19,6 +19,7 @@ inline constexpr Nanos kTick = milliseconds(50);
 
 using Reply = std::function<void(Op)>;
 Op refusal(const Op& request, const char* error_class);
+inline bool is_lookup(const Op& op) { return op.f == f::read || op.f == f::log_poll; }
 
 class Replication {
  public:
@@ -79,6 +80,7 @@ class Replication {
   void rejoin(int node);
   void rebalance_votes();
   std::optional<Op> answer_no_op(const Op& op);
+  Op commit_anew(const Op& op);
   void replicate(int node);
   void apply(int node, int64_t entries);
   Op read_locally(int node, const Op& op);
@@ -91,6 +93,7 @@ class Replication {
   std::deque<std::function<void()>> messages_;  // a message on the network is an index here
   MemoryStore state_{{}, 0};
   std::vector<Op> log_;
+  std::map<int64_t, Op> answers_;  // by the index that a client which retries gives its request
   MemberList members_;
   Reply on_commit_;
   const int first_;  // its first node's index in the cluster

@@ -87,6 +87,12 @@ std::string profile_for(const Design& design, const Asked& asked) {
     cases.emplace_back(R"({"name": "partitions", "workload": "register",
       "nemesis": "partition:one,partition:bridge", "time_limit": "45s", "fault_duration": "8s",
       "nemesis_interval": "10s", "thresholds": {"ok_under_fault": 0}})");
+  if (design.retries() != Retries::kNever)
+    cases.emplace_back(R"({"name": "retries", "workload": "register",
+      "nemesis": "partition,kill,power-loss", "sequences": "unanswered-commits"})");
+  if (design.retries() != Retries::kNever && design.status)
+    cases.emplace_back(R"({"name": "proposals", "workload": "register", "nemesis": "pause",
+      "sequences": "unanswered-proposals", "time_limit": "5s"})");
   if (design.data == Data::kTransactions)
     cases.emplace_back(R"({"name": "transactions", "workload": "list-append"})");
   if (!asked.replace_basic) cases.emplace_back(R"({"name": "basic", "workload": "register"})");

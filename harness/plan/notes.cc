@@ -35,6 +35,8 @@ void note_what_is_not_claimed(Plan& plan) {
   if (!claims.guaranteed_failover && plan.layout.nodes.size() > 1)
     plan.not_claimed.emplace_back(
         "guaranteed failover: progress is required only while every node is healthy");
+  if (claims.leased_reads)
+    plan.not_claimed.emplace_back("fresh reads while a process is paused or a clock is wrong");
   if (!claims.quorum_writes && plan.layout.nodes.size() > 1)
     plan.not_claimed.emplace_back(
         "quorum writes: a node without a majority may acknowledge writes");

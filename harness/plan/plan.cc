@@ -228,6 +228,8 @@ Result<Plan> plan_target(const TestSpec& spec, const TargetInfo* loaded) {
 
   if (auto scaled = scale_fault_settings(plan.spec, time_scale(plan.target->claims())); !scaled)
     return scaled.error();
+  for (const std::string& name : spec.sequences.value_or(std::vector<std::string>{}))
+    if (const FaultSequence* named = find_sequence(name); named && named->tests_retries()) give_retries_time(plan);
   const RecoveryTimes recovery = recovery_times(plan);
   plan.spec.deadline = deadline_of(plan.spec, std::max(recovery.stated > Nanos{} ? recovery.outage_limit : Nanos{}, plan.target->claims().rejoin_time));
   if (auto planned = plan_backend(plan); !planned) return planned.error();
@@ -243,6 +245,12 @@ Result<Plan> plan_target(const TestSpec& spec, const TargetInfo* loaded) {
 }
 
 }  // namespace
+
+void give_retries_time(Plan& plan) {
+  const Claims claims = plan.target->claims();
+  if (claims.safe_retries && plan.spec.op_timeout == TestSpec{}.op_timeout)
+    plan.spec.op_timeout = std::max(seconds(3), time_scale(claims) * 4);
+}
 
 Result<Plan> make_trial_plan(const TestSpec& spec, const TargetInfo* loaded) {
   auto plan = plan_target(spec, loaded);
@@ -281,6 +289,17 @@ Result<Plan> make_plan(const TestSpec& spec, const TargetInfo* loaded) {
   plan.all_clients = plan.clients() + (plan.fill_clients_per_node() + (spec.soak ? 1 : 0)) * plan.client_node_count();
   note_limits(plan);
   return plan;
+}
+
+// Every other group has a held reader on each node, and the rest a held writer. So an old leader is
+// asked after the routing clients have left it, and a new one before they have found it.
+bool Plan::is_held(Worker client) const {
+  const ClientPrograms* programs = target->client_programs();
+  if (programs == nullptr || !programs->can_hold() || spec.measure || !spec.require.empty() || workload->follows_script())
+    return false;
+  if (client >= concurrency) return true;  // a probe is aimed at its node
+  const int half = group_size / 2, place = client % group_size - client / group_size % 2 * half;
+  return client_node_count() <= half && place >= 0 && place < client_node_count();
 }
 
 std::string Plan::faults_name() const {

@@ -119,6 +119,7 @@ struct Plan : ClusterPlan {
     const int nodes = client_node_count();
     return client_nodes[client < concurrency ? node_of_worker(client, group_size, nodes) : (client - concurrency) % nodes];
   }
+  bool is_held(Worker client) const;  // to that node, although the store's client routes
   WorkloadProgram* workload_program() const { return own_workload ? own_workload->design().program.get() : nullptr; }
   Rng rng() const { return key_prefix.empty() ? Rng(seed) : Rng(seed).stream(key_prefix); }
 
@@ -136,7 +137,9 @@ struct Plan : ClusterPlan {
 Result<Plan> make_plan(const TestSpec& spec, const TargetInfo* loaded = nullptr);
 // The last part of it: the generators and the timing, for the plan's workload and faults.
 Result<void> plan_load(Plan& plan);
-// The same without load and faults, for the target's clients alone (harness/trial).
+// Under the claim safe_retries, raises the default --op-timeout so that a request outlasts an election.
+void give_retries_time(Plan& plan);
+// make_plan() without load and faults, for the target's clients alone (harness/trial).
 Result<Plan> make_trial_plan(const TestSpec& spec, const TargetInfo* loaded = nullptr);
 
 // Whether the weak contract asks for what that checker judges: what is accepted is not lost and not

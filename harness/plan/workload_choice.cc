@@ -49,7 +49,7 @@ Result<void> check_listed_workloads(const Target& target) {
     if (!listed.command.empty()) {
       // Descriptions may have taken the name of a later fault.
       const Nemesis* fault = find_nemesis(listed.name);
-      if (stock || find_workload(listed.name) != nullptr ||
+      if ((stock && !stock->yields_its_name) || find_workload(listed.name) != nullptr ||
           (fault != nullptr && is_in_fourth_release(*fault)) || listed.name == target.name())
         return wrong("a new name, found that of the store, a fault or a built-in workload");
     } else if (!stock) {

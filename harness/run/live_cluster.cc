@@ -149,6 +149,7 @@ NodeClusterOptions::Hooks LiveCluster::hooks() {
             logs_->write(node, history_time(), line);
             observer_->note_log(node, line);
           },
+      .awaited = [this](const std::string& what) { console_.note(what); },
       .diagnosed =
           [this](int node, const std::string& text) {
             NodeLogs::keep_diagnosis(folder_, plan_.layout.nodes[node], text);

@@ -1,4 +1,5 @@
 // Real processes, on this machine or on SSH hosts, in real time.
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "harness/run/backend.h"
 #include "harness/run/fail_fast.h"
@@ -27,7 +28,8 @@ class ProcessMonitors final : public Monitors {
         agents.push_back(cluster->node(node.index).agent_pid());
     if (!usage_) host_.start(std::move(agents));
     usage_ = std::make_unique<UsageMonitor>(loop_, recorder_, plan, cluster);
-    if (!plan.spec.fail_fast) return;
+    // Only the whole history tells whether a stale read had a lease.
+    if (!plan.spec.fail_fast || plan.target->claims().leased_reads) return;
     auto header = parse_header(*parse_value(header_line(plan.header())));
     ASSAY_CHECK(header.ok(), "invalid history header: %s", header.error().message.c_str());
     FailFastOptions options;

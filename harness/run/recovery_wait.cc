@@ -84,6 +84,7 @@ class UntilRecovered final : public Generator {
   }
 
   bool is_over(Nanos now) const {
+    if (wait_.must_wait()) return false;
     const bool is_late = now >= began_ + wait_.usual;
     if (is_late && !wait_.can_recover()) return true;
     const Nanos progress = wait_.view->progress_by(now);

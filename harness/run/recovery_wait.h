@@ -21,6 +21,7 @@ struct RecoveryWait {
   std::function<bool()> can_recover = [] { return true; };
   bool leader_only = false;        // it has recovered once one node serves and all others refuse
   Topology topology = Topology();  // NOLINT(readability-redundant-member-init): explicit
+  std::function<bool()> must_wait = [] { return false; };  // also if it has recovered
 };
 
 // The load, until every node and shard has served every kind of operation that it is asked for.

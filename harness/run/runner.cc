@@ -177,7 +177,7 @@ void Runner::finish_op(Worker worker, Op op) {
   slot.busy = false;
   slot.deadline = kNever;
   const bool client = worker < workers_.clients();
-  const bool crashed = client && op.type == OpType::kInfo;
+  const bool crashed = client && (ports_.ends_session(worker, op) || op.type == OpType::kInfo);
   if (client) {
     ++(op.type == OpType::kOk     ? counts_.ok
        : op.type == OpType::kFail ? counts_.fail

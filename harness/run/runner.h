@@ -37,6 +37,8 @@ class Runner {
     std::function<Symbol(Worker)> node_of;  // the node that a client worker is pinned to
     std::function<void(Worker lane, const Op&, std::function<void(Op)> done)> nemesis;
     std::function<void(const Op& completion)> on_completion = [](const Op&) {};
+    // True: the worker goes on as a new process with a new client, as after an unknown outcome.
+    std::function<bool(Worker, const Op& completion)> ends_session = [](Worker, const Op&) { return false; };
   };
 
   Runner(Loop& loop, Recorder& recorder, const RunnerOptions& options, Ports ports);

@@ -105,28 +105,33 @@ void Segment::play() {
   const auto is_over = [this] { return load_is_over(); };
   lanes_ =
       std::make_unique<FaultLanes>(loop_, plan_, cluster_.nodes(), observer_, console_, is_over);
+  if (ClientPrograms* programs = plan_.target->client_programs())
+    second_opinion_ =
+        std::make_unique<SecondOpinion>(loop_, *programs, cluster_.recorder(), gap_max_);
   runner_ = std::make_unique<Runner>(
       loop_, cluster_.recorder(),
       RunnerOptions{
           .clients = plan_.clients(), .lanes = lanes_->size(), .op_timeout = plan_.spec.op_timeout},
       ports());
-  const StoryParts parts{.workload = *plan_.load,
-                         .faults = lanes_->faults(),
-                         .cluster = cluster_.nodes(),
-                         .observer = &observer_,
-                         .on_phase = [this](std::string_view phase) { enter(phase); },
-                         .load_is_over = is_over,
-                         .is_blocked = [this] { return is_blocked_; },
-                         .before_final_reads =
-                             [fill = cluster_.fill()](const std::function<void()>& done) {
-                               fill != nullptr ? fill->await_hot_keys(done) : done();
-                             },
-                         .on_warm =
-                             [this] {
-                               load_due_end_ = loop_.now() + plan_.spec.time_limit;
-                               cluster_.recorder().observe(Symbol(kWarmLine), Value::object({}));
-                             },
-                         .origin = origin()};
+  const StoryParts parts{
+      .workload = *plan_.load,
+      .faults = lanes_->faults(),
+      .cluster = cluster_.nodes(),
+      .observer = &observer_,
+      .on_phase = [this](std::string_view phase) { enter(phase); },
+      .load_is_over = is_over,
+      .is_blocked = [this] { return is_blocked_; },
+      .doubts_client = [this] { return second_opinion_ && second_opinion_->is_deciding(); },
+      .before_final_reads =
+          [fill = cluster_.fill()](const std::function<void()>& done) {
+            fill != nullptr ? fill->await_hot_keys(done) : done();
+          },
+      .on_warm =
+          [this] {
+            load_due_end_ = loop_.now() + plan_.spec.time_limit;
+            cluster_.recorder().observe(Symbol(kWarmLine), Value::object({}));
+          },
+      .origin = origin()};
   runner_->run(run_story(plan_, parts), [this] { next_stage(); });
 }
 
@@ -247,28 +252,38 @@ void Segment::acted(const ActionCall& ended) {
     observer_.sample_now();  // it may have moved the leader, at which the next one aims
 }
 
+// Only the cluster's plan has the addresses.
+const NodeInfo& Segment::node_of(Worker worker) const {
+  return cluster_.plan().layout.nodes[plan_.node_of(worker)];
+}
+
+void Segment::open_client(Worker worker, ClientPrograms::Opened done) {
+  const auto opened =
+      [prefix = plan_.key_prefix,
+       sized = with_value_sizes(cluster_.value_sizes(), for_workload(plan_, std::move(done)))](
+          Result<std::unique_ptr<Client>> client) {
+        if (client && !prefix.empty()) *client = exec::with_key_prefix(std::move(*client), prefix);
+        sized(std::move(client));
+      };
+  const NodeInfo& node = node_of(worker);
+  if (plan_.is_held(worker))
+    return plan_.target->client_programs()->open_held_client(loop_, node, opened);
+  if (auto client = second_opinion_ ? second_opinion_->client_for(worker, node) : nullptr)
+    return opened(std::move(client));
+  plan_.target->open_client(loop_, node, opened);
+}
+
 Runner::Ports Segment::ports() {
-  // Only the cluster's plan has the addresses.
-  const auto node_of = [this](Worker worker) -> const NodeInfo& {
-    return cluster_.plan().layout.nodes[plan_.node_of(worker)];
+  const auto ends_session = [this](Worker worker, const Op& completion) {
+    return second_opinion_ && !plan_.is_held(worker) &&
+           second_opinion_->ends_session(worker, node_of(worker), completion);
   };
-  const auto open_client = [this, node_of](Worker worker, auto done) {
-    plan_.target->open_client(
-        loop_, node_of(worker),
-        [prefix = plan_.key_prefix,
-         opened = with_value_sizes(cluster_.value_sizes(), for_workload(plan_, std::move(done)))](
-            Result<std::unique_ptr<Client>> client) {
-          if (client && !prefix.empty())
-            *client = exec::with_key_prefix(std::move(*client), prefix);
-          opened(std::move(client));
-        });
-  };
-  return {.open_client = open_client,
-          .node_of = [node_of](Worker worker) { return Symbol(node_of(worker).name); },
-          .nemesis =
-              [this](Worker lane, const Op& op, auto done) {
-                lanes_->invoke(lane - plan_.clients(), op, std::move(done));
-              }};
+  return {
+      .open_client = std::bind_front(&Segment::open_client, this),
+      .node_of = [this](Worker worker) { return Symbol(node_of(worker).name); },
+      .nemesis = [this](Worker lane, const Op& op,
+                        auto done) { lanes_->invoke(lane - plan_.clients(), op, std::move(done)); },
+      .ends_session = ends_session};
 }
 
 }  // namespace assay

@@ -6,6 +6,7 @@
 #include "harness/run/fault_lanes.h"
 #include "harness/run/interim_check.h"
 #include "harness/run/live_cluster.h"
+#include "harness/run/second_opinion.h"
 
 namespace assay {
 
@@ -56,6 +57,8 @@ class Segment {
   bool load_is_over();
   void see(const Op& line);
   void ask_whether_blocked();
+  void open_client(Worker worker, ClientPrograms::Opened done);
+  const NodeInfo& node_of(Worker worker) const;
   Runner::Ports ports();
 
   LiveCluster& cluster_;
@@ -71,6 +74,7 @@ class Segment {
   Nanos stage_began_, fill_time_;  // the latter of the stages that have ended
 
   std::unique_ptr<FaultLanes> lanes_;
+  std::unique_ptr<SecondOpinion> second_opinion_;  // null without client programs
   std::unique_ptr<Runner> runner_;
   ActionAudit actions_{loop_, plan_, [this] { return has_failed(); }};
   StoryPart part_ = StoryPart::kLoad;

@@ -187,6 +187,7 @@ class Story {
       observer->note_episode_begin(name, script);
     };
     options.header = plan_.header();
+    options.must_wait = parts_.doubts_client;
     if (!spec.measure && spec.require.empty()) options.comparison = parts_.observer->comparison();
     options.traffic.limit = limit_;
     options.note_limit = [observer = parts_.observer, limit = limit_, rate = spec.rate](int64_t served) {
@@ -261,6 +262,7 @@ class Story {
     };
     RecoveryWait wait{{}, plan_.client_node_count(), usual, recovery_.audit, recovery_.outage_limit, &parts_.observer->view(),
                       can_recover, plan_.target->claims().leader_only, plan_.layout.topology()};
+    wait.must_wait = parts_.doubts_client;
     for (const int node : nodes_of_workers(plan_.concurrency))
       wait.node_of_worker.emplace_back(plan_.layout.nodes[node].name);
     return wait;
@@ -292,6 +294,9 @@ class Story {
     const bool may_lag = !plan_.target->claims().linearizable_reads() &&
                          !std::ranges::all_of(parts_.workload.ops(), needs_no_pause);
     if (plan_.starts_nodes || may_lag) phases.push_back(gen::sleep(may_lag ? recovery_.gap_max : kQuiet));
+    // With a margin for the store's clock.
+    if (const Nanos life = plan_.own_workload ? plan_.own_workload->design().key_life : Nanos{}; life > Nanos{})
+      phases.push_back(gen::sleep(life + life / 4 + plan_.target->claims().expiry_delay));
     phases.push_back(until_caught_up(recovery_wait()));
     if (parts_.before_final_reads) phases.push_back(awaiting(parts_.before_final_reads));
     // The run has failed already, and nothing will start that node again.

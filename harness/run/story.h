@@ -25,6 +25,7 @@ struct StoryParts {
   std::function<void(std::string_view phase)> on_phase;
   std::function<bool()> load_is_over = [] { return false; };  // before its time
   std::function<bool()> is_blocked = [] { return false; };    // as is proven
+  std::function<bool()> doubts_client = [] { return false; };  // the load must go on undisturbed
   std::function<void(std::function<void()> done)> before_final_reads = {};
   std::function<void()> on_warm = [] {};  // if the load began with a preload or a warm-up
   Nanos origin;                           // of the deadline

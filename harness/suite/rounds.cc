@@ -63,6 +63,7 @@ class RoundRunner {
         for (const SuiteCell& cell : suite->cells) keys_.erase(cell.cell.id);
     }
     result_.budget.stop = stop();
+    if (stop_cause() == StopCause::kNoStart) result_.start_failure = start_failure_;
     if (!error_ && !executor_.interrupted()) result_.tracer_crashes = follow_ups_.trials().blamed();
     if (follow_ups_.trials().are_running())
       console_.error(
@@ -171,6 +172,10 @@ class RoundRunner {
       const CertificateCell& record = *recorded(cells[attempt.test_case].cell.id);
       return shows_violation(record) && !shows_violation(record, options_.known_failures);
     };
+    options.repeats_failure = [&](const RunAttempt& attempt) {
+      return !cells[attempt.test_case].purpose.repeats_failure;
+    };
+    options.runs_singly = [this] { return !has_started_ && failed_starts_ > 0; };
     options.previous = [&](size_t index) { return last_attempt(cells[index].cell.id, index); };
     return options;
   }
@@ -304,7 +309,8 @@ class RoundRunner {
     if (result_.disk_filled) return StopCause::kFullDisk;
     if (result_.end == SuiteEnd::kLostHost) return StopCause::kLostHost;
     if (result_.end == SuiteEnd::kInterrupted) return StopCause::kSignal;
-    if (result_.end == SuiteEnd::kStopped) return StopCause::kFailFast;
+    if (result_.end == SuiteEnd::kStopped)
+      return cannot_start() ? StopCause::kNoStart : StopCause::kFailFast;
     const bool is_cut =
         options_.max_time < profile_deadline() - spent_before_ || result_.budget.needed > Nanos{};
     return result_.end == SuiteEnd::kOutOfTime && is_cut ? StopCause::kMaxTime : StopCause::kNone;
@@ -316,14 +322,18 @@ class RoundRunner {
             request_.profile.target_time.value_or(request_.time_limit)};
   }
 
+  bool cannot_start() const { return !has_started_ && failed_starts_ > 1; }
+
   bool must_stop() const {
     const TracerTrials& trials = follow_ups_.trials();
-    return !trials.are_running() && (trials.blamed() || (options_.fail_fast && has_new_failure_));
+    return !trials.are_running() &&
+           (trials.blamed() || cannot_start() || (options_.fail_fast && has_new_failure_));
   }
 
   // Keeps running totals, so that a test case costs the same however many came before it.
   void remember(CertificateCell record) {
     violated_ |= shows_violation(record);
+    has_started_ |= !record.control_for && record.ok + record.fail + record.info > 0;
     has_new_failure_ |= shows_violation(record, options_.known_failures);
     steering_.learn(record);
     planting_.learn(record);
@@ -396,6 +406,10 @@ class RoundRunner {
                                        result_.first_round.obligations, options_.folder);
     record.elapsed_ms = to_ms(spent_before_ + executor_.now());
     planting_.plant_in(record);
+    if (record.status() == Status::kFailed && !record.control_for && record.lost_host.empty()) {
+      failed_starts_ = std::max(failed_starts_, ++failures_[record.id]);
+      start_failure_ = fmt::format("{}, in {}", attempt.reason, attempt.run_folder);
+    }
     auto stored = append_record(options_.folder, record);
     if (stored && cell.cell.spec.code_coverage && !attempt.run_folder.empty())
       stored = move_code_coverage(attempt.run_folder, options_.folder);
@@ -429,6 +443,10 @@ class RoundRunner {
   Steering steering_{options_.earlier};
   Planting planting_{options_.folder};
   bool violated_ = false;
+  bool has_started_ = false;             // some run of the target has sent a request
+  std::map<std::string, int> failures_;  // of the harness in this session, by test case
+  int failed_starts_ = 0;                // the most of those
+  std::string start_failure_;            // the last
   bool has_new_failure_ = false;
   std::map<std::string, std::string> keys_;  // of the first and the current round, by test case
   Nanos spent_before_;                       // by the sessions that this one resumes

@@ -31,7 +31,8 @@ struct RoundsResult {
   Suite first_round;
   std::vector<CertificateCell> records;  // in the order in which they finished
   CertificateBudget budget;
-  bool disk_filled = false;  // after a violation; without one, a full disk is an error
+  bool disk_filled = false;   // after a violation; without one, a full disk is an error
+  std::string start_failure;  // why it has stopped, if no run got as far as a first request
   // If the suite has stopped because tracing breaks the store: as in RunPurpose.
   std::optional<std::set<std::string>> tracer_crashes;
 };

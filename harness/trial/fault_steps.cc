@@ -1,5 +1,4 @@
 #include "checkers/history/claims.h"
-#include "checkers/history/txn_steps.h"
 #include "checkers/words.h"
 #include "harness/plan/capabilities.h"
 #include "harness/trial/steps.h"
@@ -9,86 +8,17 @@ namespace assay::trial {
 namespace {
 
 const Symbol kRefused{"refused"}, kUnavailable{"unavailable"};
-constexpr const char* kRoutedAround = "ok: the client routes, so another node may have served it";
-constexpr int kRoundTripsMax = 16;  // of one operation
+constexpr const char* kAwaitAcknowledgement = "return ok only after the server has acknowledged the operation";
 constexpr Nanos kMemberTimeout = seconds(25);
 
 }  // namespace
 
-// The request reaches the server, the answer gets lost.
-void Steps::answer_lost() {
-  const std::string name = "the connection breaks before the response";
-  if (!plan_.starts_nodes) return add(name, Grade::kNotTried, "Assay does not control the server");
-  if (own_probe_)
-    return lose_each_response(name + ": " + std::string(own_probe_->change.f.text()), own_probe_->change.f);
-  for (const Symbol what : {f::write, f::cas}) {
-    if (!serves(what) || !serves(f::write)) continue;
-    lose_each_response(name + ": " + std::string(what.text()), what);
-  }
-  for (const Symbol what : {f::list_txn, f::register_txn})
-    if (serves(what)) lose_each_response(name + ": " + std::string(what.text()), what);
-}
-
-// An operation may take several round trips, and those before the change may fail or be repeated.
-// So each response is lost in turn, up to the one that acknowledges the change.
-void Steps::lose_each_response(const std::string& step, Symbol what) {
-  std::optional<LostResponse> last;
-  for (int passed = 0; passed < kRoundTripsMax; ++passed) {
-    const std::string key = "try-lost-" + std::string(what.text()) + std::to_string(passed);
-    const bool is_txn = is_multi_step(what);
-    const Value argument = is_txn ? Value::array({write_step(what, key, 2)}) : what == f::cas ? Value::pair(1, 2) : Value(2);
-    if (!is_txn) prepare_key(key);
-    relay_ = std::make_unique<Relay>(loop_.context(), node().address, node().client_port);
-    const NodeInfo behind = behind_relay();
-    auto client = client_to(behind);
-    if (!client) return;
-    Asked warm_up = begin(*client, look_at(key));
-    if (finish(warm_up, client, kPatience).type != OpType::kOk)  // an interpreter starts
-      return add(step, Grade::kNotTried, "the client does not work through a proxy on 127.0.0.1");
-    if (!client) client = client_to(behind);
-    if (!client) return;
-    relay_->lose_next_answer(passed);
-    Asked waiting = begin(*client, own_probe_ ? change_of(key) : op_of(what, is_txn ? "" : key, argument));
-    const Op done = finish(waiting, client);
-    if (lied(step, asked(done, argument))) return;
-    if (!relay_->lost_one()) break;
-    if (what == change_of(key).f && last && !last->took_effect) reads_before_writing_ = true;
-    last = LostResponse{.done = done, .timed_out = waiting.ours, .connections = relay_->askers()};
-    if (is_txn) {
-      const Value seen = ask_until_ok(client_, op_of(what, "", Value::array({read_step(key)}))).value.as_array()[0].as_array()[2];
-      last->took_effect = !seen.is_null() && seen != Value::array({});
-    } else {
-      last->took_effect = shows_change(key, patience_of_reads());
-    }
-    if (last->took_effect && done.type != OpType::kOk) break;
-  }
-  if (!last) return add(step, Grade::kNotTried, "the proxy saw no response from the server");
-  note_error(step, last->done, last->timed_out);
-  judge_lost(step, *last);
-}
-
-void Steps::judge_lost(const std::string& step, const LostResponse& lost) {
-  const Op& done = lost.done;
-  const bool lie = done.type == OpType::kFail && lost.took_effect;
-  // With info, a second connection is a library that restores its session.
-  if (lost.connections > 1 && done.type != OpType::kInfo) {
-    return add(step, Grade::kWrong,
-               "the request was sent " + std::to_string(lost.connections) +
-                   " times, and the last result was " + words(done) +
-                   (lie ? "; but a read finds the value, so the first attempt took effect" : ""),
-               "hidden retry: disable retries in the client library and its connection pool. A retry can "
-               "turn an indeterminate outcome into a wrong one");
-  }
-  if (done.type == OpType::kFail) {
-    return add(
-        step, Grade::kWrong, words(done) + (lie ? "; but a read finds the value, so the write took effect" : ""),
-        "if the connection breaks after the request was sent, the outcome is indeterminate: return info");
-  }
-  if (done.type == OpType::kOk && plan_.target->claims().routing) return add(step, Grade::kNotTried, kRoutedAround);
-  if (done.type == OpType::kOk)
-    return add(step, Grade::kWrong, "ok, although the server's response never arrived",
-               "return ok only after the server has acknowledged the operation");
-  add(step, Grade::kFine, words(done));
+// For an ok that the node cannot have given.
+void Steps::judge_ok(const std::string& step, const Op& done, const char* although, const char* fix) {
+  const std::string_view server = done.extra.text_or("served_by", "");
+  if (routes() && server.empty()) return add(step, Grade::kNotTried, R"(ok, and the response has no "served_by" to say which node gave it)");
+  if (routes() && server != node().name) return add(step, Grade::kFine, fmt::format("ok, served by {}", server));
+  add(step, Grade::kWrong, although, fix);
 }
 
 void Steps::stands_still() {
@@ -111,10 +41,7 @@ void Steps::stands_still() {
                                   : "; but the write may still take effect"),
                "a timeout is not a definite failure: return info");
   }
-  if (done.type == OpType::kOk && plan_.target->claims().routing) return add(name, Grade::kNotTried, kRoutedAround);
-  if (done.type == OpType::kOk)
-    return add(name, Grade::kWrong, "ok, although the server was paused",
-               "return ok only after the server has acknowledged the operation");
+  if (done.type == OpType::kOk) return judge_ok(name, done, "ok, although the server was paused", kAwaitAcknowledgement);
   add(name, Grade::kFine, words(done) + (waiting.ours ? ": timed out by Assay" : ""));
 }
 
@@ -135,10 +62,8 @@ void Steps::killed_in_the_middle() {
   if (done.type == OpType::kFail && !reads_before_writing_)
     return add(name, Grade::kWrong, words(done),
                "the request was sent and may have taken effect before the crash: return info");
-  if (done.type == OpType::kOk && plan_.target->claims().routing) return add(name, Grade::kNotTried, kRoutedAround);
   if (done.type == OpType::kOk)
-    return add(name, Grade::kWrong, "ok, from a server that was killed before it could answer",
-               "return ok only after the server has acknowledged the operation");
+    return judge_ok(name, done, "ok, from a server that was killed before it could answer", kAwaitAcknowledgement);
   add(name, Grade::kFine, words(done));
 }
 
@@ -163,11 +88,10 @@ void Steps::connection_refused() {
     }
     note_error(step, done, waiting.ours);
     if (lied(step, asked(done, op.value))) continue;
-    if (done.type == OpType::kOk && plan_.target->claims().routing) {
-      add(step, Grade::kNotTried, kRoutedAround);
-    } else if (done.type == OpType::kOk) {
-      add(step, Grade::kWrong, "ok, although the server is down",
-          "send each request only to the node that it names, or claim routing");
+    if (done.type == OpType::kOk) {
+      judge_ok(step, done, "ok, although the server is down", "send each request only to the node that it names, or claim routing");
+    } else if (done.type == OpType::kInfo && retries() && !holds_) {
+      add(step, Grade::kFine, words(done) + ": it retried until its time was up");
     } else if (done.type == OpType::kInfo) {
       add(step, Grade::kWeak, words(done) + ": nothing was sent",
           "return fail with the class refused, because nothing was sent. Each info result retires a process, "
@@ -285,9 +209,12 @@ void Steps::membership() {
     const int place = group.contains(node().index) ? (node().index - group.first + 1) % group.size : group.size - 1;
     const int member = group.first + place;
     for (const auto change : {&NodeCluster::remove_member, &NodeCluster::rejoin}) {
-      const auto seen = effect_of([&](auto done) { (cluster_.get()->*change)(member, kMemberTimeout, std::move(done)); });
+      const Nanos limit = std::max(kMemberTimeout, plan_.target->claims().rejoin_time);
+      const auto seen = effect_of([&](auto done) { (cluster_.get()->*change)(member, limit, std::move(done)); }, limit);
       if (!seen) return;
-      if (!seen->installed) return add(name, Grade::kWrong, seen->evidence, fix);
+      if (!seen->installed)
+        return add(name, Grade::kWrong, fmt::format("gave up after {}: {}", format_duration(limit), seen->evidence),
+                   "if a member may take longer, raise claims.rejoin_time; else " + fix);
     }
     changed.push_back(plan_.layout.nodes[member].name);
   }

@@ -109,7 +109,8 @@ void Steps::bulk_load() {
 }
 
 void Steps::views() {
-  const Value wanted = Value::array({Value::pair("try-view/a", 2)});
+  constexpr int kLatest = 7002;  // of no other key
+  const Value wanted = Value::array({Value::pair("try-view/a", kLatest)});
   const auto without_tokens = [](const Value& rows) {
     Value::Array pairs;
     for (const Value& row : rows.as_array())
@@ -119,14 +120,16 @@ void Steps::views() {
   for (const StoreView& view : plan_.target->views()) {
     const std::string name = "view " + view.name;
     for (const Op& write : {op_of(f::write, "try-view/a", 1), op_of(f::write, "try-view0", 1),
-                            op_of(f::write, "try-view/a", 2)})
+                            op_of(f::write, "try-view/a", kLatest)})
       if (!succeeded(name, ask_until_ok(client_, write))) return;
     const Op list = ask_until(
-        op_of(f::list_view, "try-view/", view.name),
+        view.by_value ? look_up_value(view.name, kLatest)
+                      : op_of(f::list_view, "try-view/", view.name),
         [&](const Value& rows) { return without_tokens(rows) == wanted; }, view.within);
     if (succeeded(name, list))
       expect(name, wanted, without_tokens(list.value),
-             "return each key with the prefix once, with its latest value");
+             view.by_value ? R"(return each key whose value is that of "equals" once)"
+                           : "return each key with the prefix once, with its latest value");
   }
 }
 

@@ -17,7 +17,9 @@ Op Steps::look_at(const std::string& key) const {
 }
 
 void Steps::prepare_key(const std::string& key) {
-  ask_until_ok(client_, own_probe_ ? look_at(key) : op_of(f::write, key, 1));
+  const Op done = ask_until_ok(client_, own_probe_ ? look_at(key) : op_of(f::write, key, 1));
+  if (routes())
+    turn_to(Symbol(done.extra.text_or("served_by", "")));  // a fault elsewhere would be easy
 }
 
 bool Steps::shows_change(const std::string& key, Nanos span) {
@@ -60,7 +62,6 @@ void Steps::choose_own_probe() {
                fmt::format("the steps below send only {}: map the errors of any other change alike",
                            own_probe_->change.f.text()));
   }
-  result_.lacks_probe = true;
   add("outcomes under faults", Grade::kNotTried,
       "these steps need an operation whose effect on a new key the first observer shows");
 }

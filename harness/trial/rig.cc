@@ -24,8 +24,8 @@ Op op_of(Symbol f, const std::string& key, Value value) {
   return op;
 }
 
-Rig::Rig(Plan& plan, const RunFolder& folder)
-    : plan_(plan), folder_(folder), messages_as_keys_(MessagesAsKeys::of(*plan.target)) {
+Rig::Rig(Plan& plan, const RunFolder& folder, Console& console)
+    : plan_(plan), folder_(folder), console_(console), messages_as_keys_(MessagesAsKeys::of(*plan.target)) {
   loop_.on_signal([this](int) { interrupted_ = true; });
 }
 Rig::~Rig() = default;
@@ -95,9 +95,8 @@ NodeClusterOptions::Hooks Rig::hooks() {
           .exited =
               [this](int node, int code, int signal, bool expected, std::string_view) {
                 if (expected || stopped()) return;
-                const std::string& name = plan_.layout.nodes[node].name;
                 if (step_.empty())  // more likely a mistake in the description than a bug
-                  return fail(environment_error(name + " exited unexpectedly: see its log in " + folder_.node_path(name)));
+                  return fail(environment_error(cluster_->early_exit_text(node)));
                 crash_ = {node, {code, signal}};
               },
           .logged =
@@ -107,6 +106,7 @@ NodeClusterOptions::Hooks Rig::hooks() {
                 lines.emplace_back(line);
                 if (lines.size() > kLogLinesShown) lines.pop_front();
               },
+          .awaited = [this](const std::string& what) { console_.note(what); },
           .diagnosed =
               [this](int node, const std::string& text) {
                 NodeLogs::keep_diagnosis(folder_, plan_.layout.nodes[node], text);
@@ -120,11 +120,11 @@ NodeClusterOptions::Hooks Rig::hooks() {
           .lost = [this](Error error) { fail(std::move(error)); }};
 }
 
-std::optional<Effect> Rig::effect_of(const std::function<void(Callback<Effect>)>& power) {
+std::optional<Effect> Rig::effect_of(const std::function<void(Callback<Effect>)>& power, Nanos more_time) {
   suspect(std::nullopt);
   const auto effect = late<Effect>();
   power([effect](Result<Effect> seen) { *effect = std::move(seen); });
-  if (!has_come(effect, kBringUp + plan_.target->daemons()->ready_within(), "injecting or healing a fault"))
+  if (!has_come(effect, kBringUp + more_time + plan_.target->daemons()->ready_within(), "injecting or healing a fault"))
     return std::nullopt;
   return ***effect;
 }
@@ -145,6 +145,13 @@ Result<Value> Rig::query(const std::function<void(Callback<Value>)>& send) {
 
 const NodeInfo& Rig::node() const { return plan_.layout.nodes[plan_.client_nodes[asked_node_]]; }
 
+void Rig::turn_to(Symbol server) {
+  const auto found = std::ranges::find(plan_.client_nodes, plan_.layout.topology().index_of(server));
+  if (found == plan_.client_nodes.end() || *found == node().index) return;
+  asked_node_ = static_cast<int>(found - plan_.client_nodes.begin());
+  client_.reset();
+}
+
 NodeInfo Rig::behind_relay() const {
   NodeInfo behind = node();
   behind.address = "127.0.0.1";
@@ -154,9 +161,8 @@ NodeInfo Rig::behind_relay() const {
 
 std::unique_ptr<Client> Rig::client_to(const NodeInfo& where) {
   const auto client = late<std::unique_ptr<Client>>();
-  plan_.target->open_client(loop_, where, for_workload(plan_, [client](Result<std::unique_ptr<Client>> opened) {
-    *client = std::move(opened);
-  }));
+  const auto done = for_workload(plan_, [client](Result<std::unique_ptr<Client>> opened) { *client = std::move(opened); });
+  holds_ ? plan_.target->client_programs()->open_held_client(loop_, where, done) : plan_.target->open_client(loop_, where, done);
   if (!has_come(client, kBringUp, "starting a client")) return nullptr;
   return messages_as_keys_ && plan_.workload == nullptr ? messages_as_keys_->around(std::move(***client)) : std::move(***client);
 }
@@ -194,7 +200,7 @@ Op Rig::ask(std::unique_ptr<Client>& client, const Op& op) {
     Asked asked = begin(*client, op);
     Op done = finish(asked, client);
     if (!demand::was_redirected(done) || tried == nodes) return done;
-    redirected_ = true;
+    redirected_ |= !holds_;
     asked_node_ = (asked_node_ + 1) % nodes;
     client.reset();
   }

@@ -32,7 +32,7 @@ Op op_of(Symbol f, const std::string& key, Value value = {});
 
 class Rig {
  public:
-  Rig(Plan& plan, const RunFolder& folder);
+  Rig(Plan& plan, const RunFolder& folder, Console& console);
   ~Rig();
 
   bool set_up();  // false: it failed, or all is to end
@@ -55,9 +55,11 @@ class Rig {
   // --- The node
 
   const NodeInfo& node() const;   // the first one, until it says that another one leads
+  void turn_to(Symbol server);    // if it is a node that serves clients
   NodeInfo behind_relay() const;  // the same, as reached through relay_
   // What a power showed; nothing when all is to end.
-  std::optional<Effect> effect_of(const std::function<void(Callback<Effect>)>& power);
+  std::optional<Effect> effect_of(const std::function<void(Callback<Effect>)>& power,
+                                  Nanos more_time = {});
   // A power over the node. That it did not bite is the environment's failure: nothing could be
   // said of the clients then.
   bool use(void (NodeCluster::*power)(int, Callback<Effect>));
@@ -88,6 +90,7 @@ class Rig {
 
   Plan& plan_;
   const RunFolder& folder_;
+  Console& console_;
   RealLoop loop_;
   std::unique_ptr<NodeLogs> logs_;
   std::unique_ptr<NodeCluster> cluster_;
@@ -95,6 +98,7 @@ class Rig {
   const std::unique_ptr<MessagesAsKeys> messages_as_keys_;  // null if the store has keys
   std::unique_ptr<Client> client_;  // to the node, when it is there
   bool down_ = false;               // the node: then a further kill finds nothing
+  bool holds_ = false;              // clients are held to the node, although they could route
   bool redirected_ = false;         // some node has said "not-leader"
   bool interrupted_ = false;
   std::optional<Error> failure_;

@@ -61,6 +61,7 @@ class Steps : public Rig {
   Op look_at(const std::string& key) const;
   bool shows_change(const std::string& key, Nanos span);
   // What it answers under faults (fault_steps.cc).
+  void client_under_faults();
   void answer_lost();
   void stands_still();
   void killed_in_the_middle();
@@ -81,10 +82,16 @@ class Steps : public Rig {
     Op done;
     bool timed_out = false;  // by our deadline
     bool took_effect = false;
+    bool was_repeated = false;  // as its key shows
     int connections = 0;
   };
   void lose_each_response(const std::string& step, Symbol what);
+  // Nothing if there was no such response, or a step has been recorded.
+  std::optional<LostResponse> lose_response(const std::string& step, Symbol what, int passed);
   void judge_lost(const std::string& step, const LostResponse& lost);
+  void judge_ok(const std::string& step, const Op& done, const char* although, const char* fix);
+  bool routes() const;
+  bool retries() const;
 
   void add(const std::string& name, Grade grade, std::string seen, std::string mend = "");
   void note_error(const std::string& situation, const Op& completion, bool ours = false);
@@ -101,9 +108,9 @@ class Steps : public Rig {
     std::string changed_key;
   };
   std::optional<OwnProbe> own_probe_;  // for a store without reads and writes
-  Console& console_;
   Value asked_value_;
   bool hopeless_ = false;
+  bool fails_over_ = false;  // the server is killed as a response is lost
   bool reads_before_writing_ = false;  // so a write to a silent server may definitely fail
 };
 

@@ -14,7 +14,7 @@ const Symbol kLied{"client-lied"}, kUnknown{"unknown"};
 }  // namespace
 
 Steps::Steps(Plan& plan, const RunFolder& folder, Console& console)
-    : Rig(plan, folder), console_(console) {}
+    : Rig(plan, folder, console) {}
 
 TrialResult Steps::take_result() {
   if (crash_) report_crash(*crash_);
@@ -49,11 +49,7 @@ void Steps::try_all() {
       {"concurrent sessions", &Steps::concurrent_sessions},
       {"cost per operation", &Steps::client_cost}};
   const decltype(steps) with_faults = {
-      {"the connection breaks before the response", &Steps::answer_lost},
-      {"the server is paused", &Steps::stands_still},
-      {"the server is killed", &Steps::killed_in_the_middle},
-      {"the server is down", &Steps::connection_refused},
-      {"the server is restarted", &Steps::started_again},
+      {"the client under faults", &Steps::client_under_faults},
       {"custom faults", &Steps::own_faults},
       {"membership commands", &Steps::membership},
       {"following the leader", &Steps::leadership}};
@@ -69,6 +65,27 @@ void Steps::try_all() {
     steps = {{"workloads", &Steps::listed_workloads}, {"status", &Steps::node_status}, {"workloads", &Steps::choose_own_probe}};
   run(steps);
   has_only_own && !own_probe_ ? run({{"custom faults", &Steps::own_faults}}) : run(with_faults);
+}
+
+void Steps::client_under_faults() {
+  constexpr std::pair<const char*, void (Steps::*)()> kSteps[] = {
+      {"the connection breaks before the response", &Steps::answer_lost},
+      {"the server is paused", &Steps::stands_still},
+      {"the server is killed", &Steps::killed_in_the_middle},
+      {"the server is down", &Steps::connection_refused},
+      {"the server is restarted", &Steps::started_again}};
+  const ClientPrograms* programs = plan_.target->client_programs();
+  for (const bool holds : {false, true}) {
+    if (holds && (programs == nullptr || !programs->can_hold())) break;
+    holds_ = holds;
+    if (holds) client_.reset();
+    for (const auto& [name, step] : kSteps) {
+      if (stopped() || hopeless_) break;
+      step_ = name;
+      (this->*step)();
+    }
+  }
+  if (std::exchange(holds_, false)) client_.reset();
 }
 
 void Steps::report_crash(const Crash& crash) {
@@ -90,7 +107,7 @@ void Steps::report_crash(const Crash& crash) {
 
 void Steps::add(const std::string& name, Grade grade, std::string seen, std::string mend) {
   if (stopped()) return;
-  result_.steps.push_back({name, grade, std::move(seen), std::move(mend)});
+  result_.steps.push_back({holds_ ? name + " (held client)" : name, grade, std::move(seen), std::move(mend)});
   console_.detail(name + ": " + result_.steps.back().seen);
 }
 void Steps::note_error(const std::string& situation, const Op& completion, bool ours) {

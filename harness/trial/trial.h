@@ -40,7 +40,6 @@ struct TrialResult {
   std::vector<ObservedError> errors;
   std::optional<Error> failure;  // the harness's or the environment's: no statement
   bool interrupted = false;
-  bool lacks_probe = false;  // no operation suited the steps with faults
   bool conforms() const;
 };
 
@@ -48,6 +47,7 @@ struct TrialResult {
 TrialResult run_trial(Plan& plan, const RunFolder& folder, Console& console);
 
 std::string trial_text(const TrialResult& result);
+std::string trial_conclusion(const TrialResult& result);  // follows the store's name
 Value trial_json(const TrialResult& result);
 
 }  // namespace assay

@@ -88,6 +88,17 @@ std::string trial_text(const TrialResult& result) {
   return text;
 }
 
+std::string trial_conclusion(const TrialResult& result) {
+  if (!result.conforms()) return "does not conform: fix the problems above before relying on a verdict";
+  std::vector<std::string> untried;
+  for (const TrialStep& step : result.steps)
+    if (const std::string situation = step.name.substr(0, step.name.find(':'));
+        step.grade == Grade::kNotTried && std::ranges::count(untried, situation) == 0)
+      untried.push_back(situation);
+  if (untried.empty()) return "conforms: its client reports outcomes correctly";
+  return fmt::format("conforms as far as it was tried; not tried: {}", fmt::join(untried, "; "));
+}
+
 Value trial_json(const TrialResult& result) {
   Value::Array steps, errors;
   for (const TrialStep& step : result.steps) {

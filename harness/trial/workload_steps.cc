@@ -46,7 +46,9 @@ std::optional<History> Steps::record_alone(const std::string& step) {
     }
     Op& op = left.front();
     op.key = key;
-    const Op done = ask(client, op);
+    op.time = loop_.now();
+    Op done = ask(client, op);
+    done.time = loop_.now();
     earlier.push_back({op, done});
     if (!demand::was_decided(done) && !succeeded(step, done)) return std::nullopt;
     for (const Op& line : {op, done}) {

@@ -97,6 +97,7 @@ class PacedSchedule final : public Generator {
     while (episode_) {
       Next next = episode_->next(context);
       if (next.kind != Next::Kind::kDone) return next;
+      if (options_.must_wait()) return Next::pending(context.now + milliseconds(20));
       const EpisodeResult result = episode_->result();
       episode_.reset();
       record(result);

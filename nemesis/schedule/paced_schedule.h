@@ -53,6 +53,7 @@ struct PacedOptions {
   EpisodePlan episodes = {};          // they take turns with the sequences and single faults
   LogControl* logs = nullptr;         // of the cluster; may be null
   ComparisonControl comparison;
+  std::function<bool()> must_wait = [] { return false; };  // before the next episode
   // When traffic.limit has lowered the load, with the rate that the store served.
   std::function<void(int64_t)> note_limit = [](int64_t) {};
   // Before each of those episodes.

@@ -477,6 +477,43 @@ void catch_up_on_slow_disk(Steps& s) {
   s.hold(s.tick() * 3);
 }
 
+// A leader without followers refuses or holds changes. If it keeps the lead, it gets their retries,
+// and has to apply them. The load rests at first, or every worker would be waiting before it
+// notices.
+void unanswered_proposals(Steps& s) {
+  s.spare(s.all_but({}));
+  s.strike("pause", s.all_but({s.leader()}));
+  s.hold(s.tick() * 3 / 4);
+  s.hold_up_to(s.tick() / 2);
+  s.spare({});
+  s.hold(s.tick() / 6);
+  s.stop("pause");
+  s.await_writes(20);
+}
+
+// A deaf leader replicates changes that it cannot acknowledge, and a deaf follower never hears the
+// result of those that it forwards. Their clients then retry on nodes that have to remember them.
+void unanswered_commits(Steps& s) {
+  const NodeSet victim = s.leader() >= 0 ? NodeSet{s.leader()} : s.pick(1, {});
+  const bool cuts = s.means().can("partition") && s.means().nodes > 1;
+  s.load(LoadLevel::kBurst);
+  s.await_writes(5);
+  if (cuts) {
+    const NodeSet deaf = s.rng().chance(2, 3) ? victim : s.pick(1, victim);
+    s.cut(links_between(s.all_but(deaf), deaf));
+    s.hold(s.tick() / 6);
+  }
+  s.load(LoadLevel::kNormal);
+  if (cuts && s.leader() >= 0 && s.rng().chance(1, 2)) {
+    s.isolate(victim);
+  } else {
+    const std::string kind = s.crash(s.rng().chance(1, 2) ? victim : s.all_but({}));
+    if (cuts) s.heal();
+    s.stop(kind);
+  }
+  s.await_writes(20);
+}
+
 void load_burst(Steps& s) {
   s.aim_reads(s.all_but({}));
   fall_behind(s);
@@ -511,6 +548,8 @@ Need look_up(SequenceNeeds need, const SequenceMeans& means) {
       return {!means.custom.empty(), "a custom fault"};
     case SequenceNeeds::kCompaction:
       return {means.compacts, "a workload that compacts"};
+    case SequenceNeeds::kSafeRetries:
+      return {means.safe_retries, "the claim safe_retries"};
     case SequenceNeeds::kProbes:
       break;
   }
@@ -521,6 +560,10 @@ Need look_up(SequenceNeeds need, const SequenceMeans& means) {
 
 bool FaultSequence::possible(const SequenceMeans& means) const {
   return std::ranges::all_of(needs, [&](SequenceNeeds need) { return look_up(need, means).met; });
+}
+
+bool FaultSequence::tests_retries() const {
+  return std::ranges::count(needs, SequenceNeeds::kSafeRetries) > 0;
 }
 
 std::string FaultSequence::needs_text() const {
@@ -645,6 +688,14 @@ const std::vector<FaultSequence>& all_sequences() {
        {kLeader, kPartition, kDelay, kDiskDelay},
        catch_up_on_slow_disk},
       {"load-burst", "the load rises to six times its rate", {}, load_burst},
+      {"unanswered-commits",
+       "changes are replicated but their responses are lost, and then the leader fails",
+       {kSafeRetries, kCrash},
+       unanswered_commits},
+      {"unanswered-proposals",
+       "a leader is briefly without followers, and then receives the retries of changes",
+       {kSafeRetries, kLeader, kPause},
+       unanswered_proposals},
   };
   return sequences;
 }

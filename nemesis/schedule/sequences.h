@@ -23,6 +23,7 @@ enum class SequenceNeeds : uint8_t {
   kCustomFault,
   kCompaction,
   kProbes,
+  kSafeRetries,
 };
 
 struct FaultSequence {
@@ -35,6 +36,7 @@ struct FaultSequence {
   // few.
   bool tests_leases = false;
 
+  bool tests_retries() const;  // so its requests must outlast an election
   bool possible(const SequenceMeans& means) const;
   std::string needs_text() const;
 };

@@ -105,6 +105,7 @@ struct SequenceMeans {
   std::vector<CustomFaultMeans> custom;       // those among `faults`
   Reach membership = {};                      // the groups whose members can change
   bool members_change = true;                 // in this one
+  bool safe_retries = false;                  // as in Claims
 
   bool can(std::string_view kind) const { return faults.contains(kind); }
   bool can_crash() const { return can("kill") || can("power-loss"); }

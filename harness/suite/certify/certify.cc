@@ -55,6 +55,14 @@ std::string resume_command(const std::string& folder, std::vector<std::string> a
   return shell_line(arguments);
 }
 
+std::string try_command(const CertifyRequest& request) {
+  std::vector<std::string> words{"assay", "try", request.target};
+  const auto info = load_target(request.target);
+  for (const auto& [path, value] : request.settings)
+    if (info && path.starts_with(info->name + ".")) words.insert(words.end(), {"--set", path + "=" + value});
+  return shell_line(words);
+}
+
 void print_certificate(const Certificate& certificate, const std::string& folder, const std::string& resume, Console& console) {
   // The exit code follows this note, and not the verdict.
   const std::string note = report::printable(report::known_failures_note(certificate));
@@ -186,7 +194,12 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
   // A suite that this limit has ended is resumed to get past it.
   if (result->end == SuiteEnd::kInterrupted && options.max_time != kNever)
     resume += fmt::format(" --max-time {}s", std::max<int64_t>(1, to_ms(options.max_time) / 1000));
-  print_certificate(certificate, folder->path, resume, console);
+  if (result->start_failure.empty()) {
+    print_certificate(certificate, folder->path, resume, console);
+  } else {
+    console.say(report::printable("FAILED: the store cannot start: " + result->start_failure) +
+                (console.brief() ? "" : "\nnext: " + report::printable(try_command(request))));
+  }
   if (console.json()) std::fputs(pretty_json(certificate_to_value(certificate)).c_str(), stdout);
   if (made) *made = certificate;
   ExitCode code = exit_code(certificate.assessment.apart_from_known.verdict);

@@ -76,7 +76,8 @@ class SuiteRunner {
 
   bool has_room() const {
     return std::ssize(running_) < options_.jobs.most &&
-           (running_.empty() || !options_.jobs.by_load || executor_.has_room());
+           (running_.empty() ||
+            (!options_.runs_singly() && (!options_.jobs.by_load || executor_.has_room())));
   }
 
   // Once the number of runs has been the same for a while, and again if it halves.
@@ -102,7 +103,8 @@ class SuiteRunner {
   }
 
   int tries_of(const RunAttempt& attempt) const {
-    return attempt.number - static_cast<int>(lost_attempts_.count(attempt.test_case));
+    return attempt.number - static_cast<int>(lost_attempts_.count(attempt.test_case) +
+                                             failed_once_.count(attempt.test_case));
   }
 
   // False: the suite ends.
@@ -126,6 +128,13 @@ class SuiteRunner {
     if (auto& soak = test_case.spec.soak)
       soak = std::max(*soak - attempt.took, std::min(*soak, test_case.spec.time_limit * 2));
     start(test_case, {.test_case = attempt.test_case, .number = attempt.number + 1});
+  }
+
+  // A busy machine can cause one, and it says nothing about the store.
+  bool gets_second_try(const TestCase& test_case, const RunAttempt& attempt) {
+    return attempt.outcome() == RunOutcome::kFailed && attempt.code != kExitBadInput &&
+           attempt.lost_host().empty() && !test_case.spec.soak && options_.attempts_max > 1 &&
+           options_.repeats_failure(attempt) && failed_once_.insert(attempt.test_case).second;
   }
 
   bool needs_retry(const TestCase& test_case, const RunAttempt& attempt) const {
@@ -219,10 +228,13 @@ class SuiteRunner {
       return repeat_after_loss(test_case, attempt);
 
     schedule_.attempt_ended(attempt.test_case, attempt.took, attempt.cpu);
-    const bool retry = !stopping() && needs_retry(test_case, attempt);
+    const bool repeats = !stopping() && gets_second_try(test_case, attempt);
+    const bool retry = repeats || (!stopping() && needs_retry(test_case, attempt));
     if (retry) start(test_case, {.test_case = attempt.test_case, .number = attempt.number + 1});
     if (!retry) count_done(attempt.test_case);
-    show(attempt_text(test_case, attempt) + (retry ? " (retrying for longer)" : ""));
+    show(attempt_text(test_case, attempt) + (repeats ? " (trying once more)"
+                                             : retry ? " (retrying for longer)"
+                                                     : ""));
     explain_rate(attempt);
   }
 
@@ -281,6 +293,7 @@ class SuiteRunner {
   Nanos last_line_ = executor_.now();
   bool stopped_ = false, lacks_host_ = false;
   std::multiset<size_t> lost_attempts_;  // their test cases
+  std::set<size_t> failed_once_;
   std::optional<Error> error_;
 };
 

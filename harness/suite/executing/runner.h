@@ -49,6 +49,9 @@ struct SuiteOptions {
   std::function<bool(const RunAttempt&)> lacks_evidence = is_inconclusive;
   // Whether all of its violations are known failures.
   std::function<bool(const RunAttempt&)> is_known;
+  // Whether a harness failure is tried once more, as it is if there may be several attempts.
+  std::function<bool(const RunAttempt&)> repeats_failure = [](const RunAttempt&) { return true; };
+  std::function<bool()> runs_singly = [] { return false; };  // for now
   // When resuming: a test case's last attempt. After a harness failure the case runs again.
   std::function<std::optional<RunAttempt>(size_t index)> previous;
   std::string label;  // "round 2/4": begins each progress line

@@ -55,11 +55,16 @@ TEST_F(SuiteRunnerTest, RetriesAVacuousRunForLongerAndReportsEveryAttempt) {
   EXPECT_EQ(started_.back().spec.time_limit, test_case_.spec.time_limit * 3);
 }
 
-TEST_F(SuiteRunnerTest, NeverRetriesAViolationOrAHarnessFailure) {
+TEST_F(SuiteRunnerTest, NeverRetriesAViolation) {
   options_.lacks_evidence = [](const RunAttempt&) { return true; };
   EXPECT_THAT(run({invalid_}), ElementsAre("invalid"));
   EXPECT_THAT(run({Verdict{.progress = Progress::kBlocked}}), ElementsAre("blocked"));
-  EXPECT_THAT(run({std::nullopt}), ElementsAre("failed"));
+}
+
+TEST_F(SuiteRunnerTest, TriesOnceMoreAfterAHarnessFailure) {
+  EXPECT_THAT(run({std::nullopt}), ElementsAre("failed", "valid"));
+  EXPECT_EQ(started_.back().spec.time_limit, test_case_.spec.time_limit);
+  EXPECT_THAT(run({std::nullopt, std::nullopt}), ElementsAre("failed", "failed"));
 }
 
 TEST_F(SuiteRunnerTest, RechecksAnUndecidedHistoryInsteadOfReplacingIt) {

@@ -53,7 +53,7 @@ std::string why_no_breakpoints(const Plan& plan) {
     const auto daemon = plan.target->daemons()->daemon(plan.layout, plan.layout.nodes[group.first]);
     if (!daemon || !daemon->view.image.empty() || group.type > reach_of(FaultEffect::kThreadStall))
       continue;
-    const std::string program = program_in(daemon->argv);
+    const std::string program = program_in(daemon->server.empty() ? daemon->argv : daemon->server);
     const size_t slash = program.rfind('/');
     const auto code =
         agent::read_program_code(slash == std::string::npos ? agent::find_tool(program) : program,

@@ -61,6 +61,7 @@ constexpr std::string_view kProfileSchema = R"json({
         "runs_last": {"type": "boolean", "title": "where time is short, run it after all other cases"},
         "each_token_kind": {"type": "boolean", "title": "repeat with each kind of token"},
         "each_listed_workload": {"type": "boolean", "title": "repeat for each of the description's workloads"},
+        "if_listed": {"type": "boolean", "title": "skip the case where the target does not list its workload, instead of refusing the profile"},
         "needs_first_fault": {"type": "boolean", "title": "skip the case where its first fault is not possible"},
         "each_fault": {"type": "boolean", "title": "repeat for each fault, with all the others"},
         "each_action": {"type": "boolean", "title": "repeat for each one-time action of the target"},
@@ -121,6 +122,7 @@ class ProfileReader {
                         "with_transactions",
                         "each_token_kind",
                         "each_remaining_fault",
+                        "if_listed",
                         "needs_first_fault",
                         "each_listed_workload",
                         "each_fault",
@@ -283,7 +285,8 @@ class ProfileReader {
           object, path, member,
           R"(a built-in workload, or a stock or own one that the target lists in "workloads")");
       if (name.empty() || own.contains("clause")) return unknown;
-      profile_.own_workloads.emplace(name, std::move(unknown));
+      if (!object.bool_or("if_listed", false))
+        profile_.own_workloads.emplace(name, std::move(unknown));
     }
     return {};
   }

@@ -148,8 +148,11 @@ class InventoryTaker {
       }
       const auto sender = std::ranges::find_if(
           loads_, [&](const Load& load) { return load.items.contains(one.id); });
-      sender == loads_.end() ? add(one, why_never_sent(op))
-                             : add(one, "", recipe_for(sender->name));
+      if (sender != loads_.end()) {
+        add(one, "", recipe_for(sender->name));
+      } else if (target_.names_its_ops()) {
+        add(one, why_never_sent(op));
+      }
     }
   }
 
@@ -378,13 +381,17 @@ class InventoryTaker {
       }
       if (recipe.faults.empty()) continue;
       // Or its peers would tell the leader at once that it was deposed.
-      if (recipe.always)
+      if (recipe.always || sequence.tests_retries())
         recipe.faults.push_back(spec_of(standard_nemesis(FaultEffect::kPartition)));
+      // A second append or increment shows for good, but a second write is soon overwritten.
+      if (sequence.tests_retries() && !strongest_workload().empty())
+        recipe.workload = strongest_workload();
       // Generated episodes interrupt the custom faults.
       const bool is_wanted = !sequence.on_request &&
                              std::ranges::count(sequence.needs, SequenceNeeds::kCustomFault) == 0;
       return add(one, "", !is_wanted ? std::nullopt : std::optional(recipe));
     }
+    if (sequence.tests_retries() && !claims_.safe_retries) return;  // most clients do not retry
     SequenceMeans elected = sequence_means(plan_);
     if (!std::exchange(elected.has_leader, true) && !faults_for(sequence, elected).empty()) {
       if (plan_.starts_nodes) one.needs = "claims.election_timeout_min";

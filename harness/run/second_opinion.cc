@@ -1,0 +1,117 @@
+#include "harness/run/second_opinion.h"
+
+#include <algorithm>
+
+#include "checkers/cluster/requests.h"
+#include "checkers/cluster/stuck_client.h"
+#include "checkers/history/formatting.h"
+
+namespace assay {
+namespace {
+
+// So many are no accident, even if the store serves one request in ten.
+constexpr int kNewAnswers = 5, kOldFailures = 3;
+constexpr int kOutagesPerInquiry = 3;  // then a rare kind of request is waited for no longer
+
+bool is_failure(const Op& completion) {
+  return client_request(completion, {}, {}).outcome == RequestOutcome::kFailed;
+}
+
+}  // namespace
+
+bool SecondOpinion::ends_session(Worker worker, const NodeInfo& node, const Op& completion) {
+  workers_.insert(worker);
+  if (due_.erase(worker) > 0) return true;
+  Inquiry& inquiry = inquiries_[node.index];
+  if (inquiry.step == Step::kAsksNew && inquiry.worker == worker) {
+    take_new_answer(inquiry, node, completion);
+  } else if (is_failure(completion)) {
+    take_old_failure(worker, node, completion);
+  } else {
+    failing_since_.erase({node.index, request_kind(completion)});
+    if (inquiry.kind == request_kind(completion)) give_up(inquiry);
+  }
+  if (inquiry.step > Step::kStarting &&
+      loop_.now() > inquiry.began + outage_max_ * kOutagesPerInquiry)
+    give_up(inquiry);
+  return due_.erase(worker) > 0;
+}
+
+std::unique_ptr<Client> SecondOpinion::client_for(Worker worker, const NodeInfo& node) {
+  Inquiry& inquiry = inquiries_[node.index];
+  return inquiry.worker == worker ? std::move(inquiry.program) : nullptr;
+}
+
+bool SecondOpinion::is_deciding() const {
+  return std::ranges::any_of(inquiries_, [this](const auto& of_node) {
+    const Inquiry& one = of_node.second;
+    return (one.step == Step::kAsksOld || (one.step == Step::kAsksNew && one.answers > 0)) &&
+           loop_.now() <= one.began + outage_max_ * kOutagesPerInquiry;
+  });
+}
+
+void SecondOpinion::begin(const NodeInfo& node, Symbol kind) {
+  Inquiry& inquiry = inquiries_[node.index] = {Step::kStarting, kind, loop_.now()};
+  next_start_ = loop_.now() + outage_max_ / 2;  // or their starts would starve the store
+  programs_.open_new_program(
+      loop_, node,
+      [this, alive = std::weak_ptr(alive_), &inquiry,
+       began = inquiry.began](Result<std::unique_ptr<Client>> opened) {
+        if (alive.expired() || inquiry.step != Step::kStarting || inquiry.began != began) return;
+        if (!opened) return give_up(inquiry);
+        inquiry.program = std::move(*opened);
+      });
+}
+
+void SecondOpinion::give_up(Inquiry& inquiry) {
+  if (inquiry.step == Step::kAsksNew) due_.insert(inquiry.worker);
+  inquiry = {.began = inquiry.began};
+}
+
+void SecondOpinion::take_new_answer(Inquiry& inquiry, const NodeInfo& node, const Op& completion) {
+  const bool is_of_kind = request_kind(completion) == inquiry.kind;
+  if (is_failure(completion) && (is_of_kind || completion.type == OpType::kInfo)) {
+    // A healthy store refuses a request now and then. After an unknown outcome the session is gone.
+    if (completion.type == OpType::kFail && !std::exchange(inquiry.was_refused, true)) return;
+    if (inquiry.answers == 0) new_failed_at_[{node.index, inquiry.kind}] = inquiry.began;
+    return give_up(inquiry);
+  }
+  if (!is_of_kind || ++inquiry.answers < kNewAnswers) return;
+  inquiry.step = Step::kAsksOld;
+  inquiry.answers = 0;
+  due_.insert(inquiry.worker);
+}
+
+// Only the same worker's failures confirm, because another may be working on another key.
+void SecondOpinion::take_old_failure(Worker worker, const NodeInfo& node, const Op& completion) {
+  Inquiry& inquiry = inquiries_[node.index];
+  const Symbol kind = request_kind(completion);
+  const Nanos now = loop_.now();
+  const Nanos since = failing_since_.try_emplace({node.index, kind}, now).first->second;
+  if (inquiry.step == Step::kIdle) {
+    // A new program may get stuck as the old one did, so it is replaced for as long as both fail.
+    if (now - std::max(since, inquiry.began) > outage_max_ && now >= next_start_) begin(node, kind);
+  } else if (inquiry.step == Step::kStarting && inquiry.program && kind == inquiry.kind) {
+    inquiry.step = Step::kAsksNew;
+    inquiry.worker = worker;
+    due_.insert(worker);
+  } else if (inquiry.step == Step::kAsksOld && worker == inquiry.worker &&
+             ++inquiry.answers == kOldFailures) {
+    conclude(node, completion);
+  }
+}
+
+void SecondOpinion::conclude(const NodeInfo& node, const Op& completion) {
+  const Service service{node.index, inquiries_[node.index].kind};
+  const OpError error = completion.error.value_or(OpError{});
+  const StuckClient stuck{node.name, std::string(service.second.text()),
+                          fmt::format("{}: {:.200}", error.cls.text(), error.text),
+                          loop_.now() - std::max(failing_since_[service], new_failed_at_[service])};
+  recorder_.observe(Symbol(kStuckClientLine), stuck.to_value());
+  for (auto& [index, inquiry] : inquiries_) give_up(inquiry);
+  failing_since_.clear();
+  programs_.renew();
+  due_ = workers_;
+}
+
+}  // namespace assay

@@ -1,0 +1,58 @@
+// Before a store is blamed for an outage, one worker of a failing node asks through a newly started
+// client program, and then through the old one again. If only the old one fails, that goes into the
+// history, and all programs are replaced. On the Loop's thread.
+#pragma once
+
+#include <map>
+#include <set>
+
+#include "harness/run/recorder.h"
+#include "targets/api/target.h"
+#include "workloads/gen/generator.h"
+
+namespace assay {
+
+class SecondOpinion {
+ public:
+  // The references must outlive it. It asks once requests have failed for `outage_max`.
+  SecondOpinion(Loop& loop, ClientPrograms& programs, Recorder& recorder, Nanos outage_max)
+      : loop_(loop), programs_(programs), recorder_(recorder), outage_max_(outage_max) {}
+
+  // Takes each completion of the usual client. True: the worker is to open another client.
+  bool ends_session(Worker worker, const NodeInfo& node, const Op& completion);
+  std::unique_ptr<Client> client_for(Worker worker, const NodeInfo& node);  // null: the usual one
+  // A new program has been served, so a further fault or the run's end would leave the cause open.
+  bool is_deciding() const;
+
+ private:
+  enum class Step : uint8_t { kIdle, kStarting, kAsksNew, kAsksOld };
+  struct Inquiry {
+    Step step = Step::kIdle;
+    Symbol kind;
+    Nanos began;
+    std::unique_ptr<Client> program;  // until the worker takes it
+    Worker worker = kNoWorker;
+    int answers = 0;           // in this step
+    bool was_refused = false;  // the new program, once
+  };
+  using Service = std::pair<int, Symbol>;  // a node and a kind of request
+
+  void begin(const NodeInfo& node, Symbol kind);
+  void give_up(Inquiry& inquiry);
+  void take_new_answer(Inquiry& inquiry, const NodeInfo& node, const Op& completion);
+  void take_old_failure(Worker worker, const NodeInfo& node, const Op& completion);
+  void conclude(const NodeInfo& node, const Op& completion);
+
+  Loop& loop_;
+  ClientPrograms& programs_;
+  Recorder& recorder_;
+  const Nanos outage_max_;
+  std::map<int, Inquiry> inquiries_;  // by node
+  Nanos next_start_;
+  std::map<Service, Nanos> failing_since_;
+  std::map<Service, Nanos> new_failed_at_;  // when the last program that failed too was started
+  std::set<Worker> workers_, due_;          // all so far, and those whose session is to end
+  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+};
+
+}  // namespace assay
