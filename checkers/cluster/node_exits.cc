@@ -81,6 +81,15 @@ bool fails_reads(const History& history, const FaultInterval& fault) {
   return call == "read";
 }
 
+// A process that began to stop under the fault may take long to write all that it has to say.
+bool continues_last_words(const History& history, const FaultInterval& fault, const LogLine& log) {
+  return log.time - kShutdown <= fault.healed_at_of(log.node) &&
+         std::ranges::any_of(log_lines(history), [&](const LogLine& first) {
+           return first.node == log.node && first.finding == log.finding && first.time >= fault.asked &&
+                  first.time - kAround <= fault.healed_at_of(log.node) && !restarted_between(history, log.node, first.time, log.time);
+         });
+}
+
 // A panic under a fault that entitles the node to stop. One after the restart is a failed recovery.
 bool is_fail_stop(const History& history, const std::vector<FaultInterval>& faults,
                   const LogLine& log) {
@@ -92,7 +101,8 @@ bool is_fail_stop(const History& history, const std::vector<FaultInterval>& faul
                           (allowed == MayStop::kWithPanic && (log.finding != "corruption" || fails_reads(history, fault))) ||
                           (is_error && (fault.effect == FaultEffect::kMembership || fault.effect == FaultEffect::kRestart));
     return may_stop && std::count(fault.victims.begin(), fault.victims.end(), log.node) > 0 &&
-           log.time >= fault.asked && log.time - kAround <= fault.healed_at_of(log.node) &&
+           log.time >= fault.asked &&
+           (log.time - kAround <= fault.healed_at_of(log.node) || continues_last_words(history, fault, log)) &&
            !restarted_between(history, log.node, fault.end, log.time);
   });
 }

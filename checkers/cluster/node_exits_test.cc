@@ -148,6 +148,16 @@ TEST(NodeExits, AFatalErrorIsInvalidUnlessAnExitOrAFaultAccountsForIt) {
   EXPECT_EQ(anomalies(fatal().fault("membership", 1000, 3000, on_n1)), 0u);
 }
 
+TEST(NodeExits, APanicUnderAFaultMayGoOnAfterIt) {
+  const std::string panic = R"({"node":"n1","line":"abort","finding":"panic"})";
+  const auto late = [&] {
+    return run_script::Script().fault("disk-error", 1000, 3000, R"({"victims":["n1"],"installed":true,"bit":true})").observe(8000, "log", panic);
+  };
+  EXPECT_EQ(judge_exits(late().text()).word(), Word::kInvalid);
+  EXPECT_EQ(judge_exits(late().observe(2500, "log", panic).text()).word(), Word::kValid);
+  EXPECT_EQ(judge_exits(late().observe(2500, "log", panic).observe(2800, "start", R"({"node":"n1"})").text()).word(), Word::kInvalid);
+}
+
 TEST(NodeExits, ThatACustomFaultAllowedAreCounted) {
   const Verdict verdict = judge_exits(
       R"(observer info exit {"node":"n1","code":2,"expected":true,"allowed_by":"backup"})");

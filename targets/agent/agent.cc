@@ -218,7 +218,7 @@ void Agent::say_hello() {
           check_free_space(kFreeBytesMinAfterEnospc);
         emit(line);
       },
-      [this] { return out_.bytes() < kRoomForEvents; });
+      [this](bool is_urgent) { return out_.bytes() < (is_urgent ? kDriverDoesNotRead / 2 : kRoomForEvents); });
   emit(hello_);
   last_input_ = loop_.now();
   loop_.watch(STDIN_FILENO, POLLIN, [this] { read_input(); });

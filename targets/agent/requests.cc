@@ -185,6 +185,8 @@ void Agent::do_start(Request request, const Responder& responder) {
                           daemons_.output().give_terminal(fresh_log, request.at("argv"), *child);
   if (daemons_.leader(request.at("name")) == 0) {
     for (const auto& fault : faults_) fault->will_start();
+    daemons_.output().flush();
+    tails_->catch_up();
     is_relayed ? tails_->allow_long_lines(fresh_log) : tails_->renew(fresh_log);
   }
   daemons_.start(request.at("name"), *child, request.value("log", ""), responder);

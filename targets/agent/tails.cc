@@ -20,7 +20,7 @@ constexpr Nanos kLookAgain = milliseconds(200);
 
 }  // namespace
 
-Tails::Tails(PollLoop& loop, std::function<void(nlohmann::json)> emit, std::function<bool()> room)
+Tails::Tails(PollLoop& loop, std::function<void(nlohmann::json)> emit, std::function<bool(bool)> room)
     : loop_(loop), emit_(std::move(emit)), room_(std::move(room)) {
   inotify_ = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
   if (inotify_ >= 0) {
@@ -82,6 +82,12 @@ void Tails::set_trap(std::string pattern, std::function<bool()> hold) {
   hold_ = std::move(hold);
 }
 
+void Tails::catch_up() {
+  is_urgent_ = true;
+  pump();
+  is_urgent_ = false;
+}
+
 void Tails::pump() {
   for (auto& [name, tail] : tails_) pump(name, tail);
 }
@@ -138,7 +144,7 @@ void Tails::read_file(const std::string& name, Tail& tail, const std::string& pa
   file.inode = info.st_ino;
   file.size = info.st_size;
   char buffer[65'536];
-  while (room_()) {
+  while (room_(is_urgent_)) {
     const ssize_t n = pread(fd, buffer, sizeof buffer, file.offset);
     if (n <= 0) break;
     file.offset += n;

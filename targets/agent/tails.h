@@ -16,7 +16,7 @@ namespace assay::agent {
 class Tails {
  public:
   // `room` says whether more lines may be sent now; while it says no, nothing is read.
-  Tails(PollLoop& loop, std::function<void(nlohmann::json)> emit, std::function<bool()> room);
+  Tails(PollLoop& loop, std::function<void(nlohmann::json)> emit, std::function<bool(bool is_urgent)> room);
   ~Tails();
   Tails(const Tails&) = delete;
   Tails& operator=(const Tails&) = delete;
@@ -33,6 +33,8 @@ class Tails {
   // Calls `hold` at the next line that matches, before it is sent. Replaces the earlier trap.
   void set_trap(std::string pattern, std::function<bool()> hold);
 
+  // Urgently, so that the last lines of a process are not taken for those of the next.
+  void catch_up();
   void pump();    // sends what is there
   void finish();  // and a last line that has no newline, and what it could not send
 
@@ -62,7 +64,8 @@ class Tails {
 
   PollLoop& loop_;
   std::function<void(nlohmann::json)> emit_;
-  std::function<bool()> room_;
+  std::function<bool(bool is_urgent)> room_;
+  bool is_urgent_ = false;
   std::string trap_;
   std::function<bool()> hold_;
   int inotify_ = -1;

@@ -36,7 +36,7 @@ class TailedLogs : public testing::Test {
   bool has_room_ = true;
   PollLoop loop_;
   Tails tails_{loop_, [this](const nlohmann::json& event) { note(event); },
-               [this] { return has_room_; }};
+               [this](bool is_urgent) { return has_room_ || is_urgent; }};
 };
 
 TEST_F(TailedLogs, APatternFindsLaterFilesButNotAssaysOwn) {
@@ -69,6 +69,17 @@ TEST_F(TailedLogs, SomePieceOfALongLineHasAnyText) {
   follow("s.log");
   for (const char* text : {"lost", "gone"})
     EXPECT_THAT(finish(), testing::Contains(testing::HasSubstr(text)));
+}
+
+TEST_F(TailedLogs, CatchUpWithoutRoomOnlyWhenAsked) {
+  has_room_ = false;
+  append("s.log", "one\n");
+  follow("s.log");
+  EXPECT_THAT(lines_, ElementsAre());
+  tails_.catch_up();
+  append("s.log", "two\n");
+  tails_.pump();
+  EXPECT_THAT(lines_, ElementsAre("one"));
 }
 
 TEST_F(TailedLogs, SayWhatTheyCouldNotRead) {
