@@ -95,7 +95,12 @@ std::string evidence_of(const StuckClient& stuck) {
 }  // namespace
 
 void report_stuck_clients(const History& history, Verdict& verdict) {
-  for (const StuckClient& stuck : stuck_clients(history))
+  const std::vector<StuckClient> all = stuck_clients(history);
+  if (!all.empty())
+    verdict.facts.emplace_back(
+        fact::kRemedy,
+        "correct the client: read `nodes/*/client.log`, and check when it reconnects");
+  for (const StuckClient& stuck : all)
     if (std::ranges::count(verdict.excuses, evidence_of(stuck), &Excuse::evidence) == 0)
       set_aside({ExcuseCause::kClient, fmt::format("{} kept failing {}", stuck.node, stuck.kind),
                  evidence_of(stuck)},

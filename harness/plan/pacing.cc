@@ -82,9 +82,10 @@ Result<void> plan_pacing(Plan& plan) {
       const FaultSequence* sequence = find_sequence(name);
       if (sequence == nullptr) return unknown_sequence(name);
       if (!paced || !sequence->possible(pacing.means)) {
-        plan.not_tested.push_back(
-            fmt::format("the sequence {}: it needs {}", name,
-                        paced ? sequence->needs_text() : "faults without fixed timing"));
+        plan.not_tested.push_back(fmt::format("the sequence {}: it needs {}", name,
+                                              sequence->possible(pacing.means)
+                                                  ? "faults without fixed timing"
+                                                  : sequence->needs_text()));
       } else if (std::ranges::count(pacing.sequences, sequence) == 0) {
         pacing.sequences.push_back(sequence);
       }

@@ -104,9 +104,10 @@ void SecondOpinion::take_old_failure(Worker worker, const NodeInfo& node, const 
 void SecondOpinion::conclude(const NodeInfo& node, const Op& completion) {
   const Service service{node.index, inquiries_[node.index].kind};
   const OpError error = completion.error.value_or(OpError{});
-  const StuckClient stuck{node.name, std::string(service.second.text()),
-                          fmt::format("{}: {:.200}", error.cls.text(), error.text),
-                          loop_.now() - std::max(failing_since_[service], new_failed_at_[service])};
+  const StuckClient stuck{
+      node.name, std::string(service.second.text()),
+      fmt::format("{}{}{:.200}", error.cls.text(), error.text.empty() ? "" : ": ", error.text),
+      loop_.now() - std::max(failing_since_[service], new_failed_at_[service])};
   recorder_.observe(Symbol(kStuckClientLine), stuck.to_value());
   for (auto& [index, inquiry] : inquiries_) give_up(inquiry);
   failing_since_.clear();

@@ -495,20 +495,17 @@ void unanswered_proposals(Steps& s) {
 // result of those that it forwards. Their clients then retry on nodes that have to remember them.
 void unanswered_commits(Steps& s) {
   const NodeSet victim = s.leader() >= 0 ? NodeSet{s.leader()} : s.pick(1, {});
-  const bool cuts = s.means().can("partition") && s.means().nodes > 1;
   s.load(LoadLevel::kBurst);
   s.await_writes(5);
-  if (cuts) {
-    const NodeSet deaf = s.rng().chance(2, 3) ? victim : s.pick(1, victim);
-    s.cut(links_between(s.all_but(deaf), deaf));
-    s.hold(s.tick() / 6);
-  }
+  const NodeSet deaf = s.rng().chance(2, 3) ? victim : s.pick(1, victim);
+  s.cut(links_between(s.all_but(deaf), deaf));
+  s.hold(s.tick() / 6);
   s.load(LoadLevel::kNormal);
-  if (cuts && s.leader() >= 0 && s.rng().chance(1, 2)) {
+  if (s.means().has_leader && s.leader() >= 0 && s.rng().chance(1, 2)) {
     s.isolate(victim);
   } else {
     const std::string kind = s.crash(s.rng().chance(1, 2) ? victim : s.all_but({}));
-    if (cuts) s.heal();
+    s.heal();
     s.stop(kind);
   }
   s.await_writes(20);
@@ -690,7 +687,7 @@ const std::vector<FaultSequence>& all_sequences() {
       {"load-burst", "the load rises to six times its rate", {}, load_burst},
       {"unanswered-commits",
        "changes are replicated but their responses are lost, and then the leader fails",
-       {kSafeRetries, kCrash},
+       {kSafeRetries, kPartition, kCrash},
        unanswered_commits},
       {"unanswered-proposals",
        "a leader is briefly without followers, and then receives the retries of changes",

@@ -53,6 +53,18 @@ TEST_F(FirstFailures, AMissingImportIsTheClients) {
   expect_note("client.* exited with 1.*No module named 'mydriver'");
 }
 
+TEST_F(FirstFailures, ASlowClientsMistakeIsNotTakenForATimeout) {
+  replace("client.py", "import json", "import json, time; time.sleep(1.5)");
+  replace("client.py", R"(return {"value": reply["value"], "revision": reply["revision"]})",
+          "return {}");
+  expect_note("waiting for up to .*: the client program returned an ok read without a value");
+}
+
+TEST_F(FirstFailures, AServerThatDetachesIsToldNotTo) {
+  replace("store.py", "leader = ", "if os.fork():\n    sys.exit()\nleader = ");
+  EXPECT_THAT(failure_of(), ContainsRegex("must keep the server in the foreground"));
+}
+
 TEST_F(FirstFailures, AServerOnAnotherAddressIsToldTheRightOne) {
   replace("store.py", "Server((host, int(port))", "Server((host, int(port) + 500)");
   expect_note(R"(must listen on \{address\} and \{client_port\}, here [0-9.]+:[0-9]+.*ready.tcp)");

@@ -381,7 +381,7 @@ class InventoryTaker {
       }
       if (recipe.faults.empty()) continue;
       // Or its peers would tell the leader at once that it was deposed.
-      if (recipe.always || sequence.tests_retries())
+      if (recipe.always)
         recipe.faults.push_back(spec_of(standard_nemesis(FaultEffect::kPartition)));
       // A second append or increment shows for good, but a second write is soon overwritten.
       if (sequence.tests_retries() && !strongest_workload().empty())

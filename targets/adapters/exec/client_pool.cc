@@ -35,6 +35,7 @@ class ClientPool::Lent : public Client {
 struct ClientPool::Starting {
   std::unique_ptr<Client> client;
   Callback<void> done;  // of fill(); may be empty
+  int generation = 0;
 };
 
 struct ClientPool::Filling {
@@ -127,6 +128,7 @@ void ClientPool::launch(const std::shared_ptr<Starting>& starting) {
   auto client = options_.start();
   if (!client) return end(client.error());
   starting->client = std::move(*client);
+  starting->generation = generation_;
   if (!starting->done && !options_.tries_replacements) return end({});
   loop_.at(loop_.now() + options_.patience, [end, patience = options_.patience] {
     end(environment_error("the client program did not answer its first request within " +
@@ -145,7 +147,7 @@ void ClientPool::started(const std::shared_ptr<Starting>& starting, Result<void>
   if (found == starting_.end()) return;  // told already
   starting_.erase(found);
   if (starting->done) starting->done(result);
-  if (result) return returned(std::move(starting->client), true);
+  if (result) return returned(std::move(starting->client), starting->generation == generation_);
   starting->client.reset();
   if (waiting_.empty()) return;
   const auto done = std::move(waiting_.front());

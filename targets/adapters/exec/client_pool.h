@@ -34,7 +34,7 @@ class ClientPool : public std::enable_shared_from_this<ClientPool> {
   void fill(int count, Callback<void> done);
   // As Target::open_client: from the pool, else once there is one.
   void take(Callback<std::unique_ptr<Client>> done);
-  // Kills what waits. Clients that are lent now are replaced when they are dropped.
+  // Kills what waits. Clients that are starting or lent now are replaced when they come back.
   void discard_idle();
   // Kills what waits, and takes nothing back any more.
   void close();

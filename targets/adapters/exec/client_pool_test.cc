@@ -197,5 +197,13 @@ TEST_F(ClientPoolTest, NothingComesBackOnceItIsClosed) {
   EXPECT_EQ(count_.started, 1);
 }
 
+TEST_F(ClientPoolTest, AClientThatWasStartingAtADiscardIsReplaced) {
+  pool_->fill(1, [](const Result<void>&) {});
+  pool_->discard_idle();
+  loop_.run();
+  EXPECT_EQ(count_.started, 2);
+  EXPECT_EQ(count_.alive, 1);
+}
+
 }  // namespace
 }  // namespace assay::exec

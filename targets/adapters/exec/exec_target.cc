@@ -41,6 +41,7 @@ struct Question {
   std::unique_ptr<boost::asio::ip::tcp::socket> socket;
   std::unique_ptr<Program> program;
   std::string printed;
+  std::string if_silent = "timeout";
 
   void answer(Result<Value> value) {
     socket.reset();
@@ -162,8 +163,8 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
       case Asked::kStatus:
         break;
     }
-    return fmt::format("{} within 1s (its output: nodes/{}/client.log)",
-                       d_->client_status ? R"("client" must answer the request status)" : R"("status" must print the status)", node.name);
+    return fmt::format("{} within 1s (its output goes to nodes/{}/client.log)",
+                       d_->client_status ? R"("client" must answer a first read, and then the request status)" : R"("status" must print the status)", node.name);
   }
   std::vector<std::string> upgrade_order() const override { return d_->upgrade_order; }
   std::optional<Nanos> restart_delay(int, int code) const override {
@@ -237,7 +238,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     auto question = std::make_shared<Question>();
     question->done = std::move(done);
     loop.at(loop.now() + kQuestionDeadline,
-            [question] { question->answer(environment_error("timeout")); });
+            [question] { question->answer(environment_error(question->if_silent)); });
     if (!d_->ready.tcp) return ask_ready(loop, node, std::move(question));
     boost::asio::io_context* io = context_of(loop);
     if (io == nullptr) {
@@ -283,6 +284,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
 
   struct Member {
     Asked asked = Asked::kPort;  // how far the latest question came
+    std::string late_error;      // of a client program that is too slow to fail within a question
     bool ready = false;  // its port has been open since its `ready` command exited 0
     std::shared_ptr<Complaints> complaints;
   };
@@ -360,9 +362,12 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
   void ask_status(Loop& loop, const NodeInfo& node, std::shared_ptr<Question> question) {
     nodes_[node.index].asked = Asked::kStatus;
     if (d_->client_status) {
+      if (!nodes_[node.index].late_error.empty()) question->if_silent = nodes_[node.index].late_error;
       return connector_->status(loop, node, [this, index = node.index, weak = std::weak_ptr(question)](Result<Value> status) {
-        if (const auto asked = weak.lock(); asked && asked->done)
-          asked->answer(status ? looked_at(std::move(*status), index) : status);
+        const auto asked = weak.lock();
+        const bool is_late = !asked || !asked->done;
+        if (is_late || status) nodes_[index].late_error = status ? "" : status.error().message;
+        if (!is_late) asked->answer(status ? looked_at(std::move(*status), index) : status);
       });
     }
     if (d_->status.empty()) {

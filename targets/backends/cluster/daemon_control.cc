@@ -111,9 +111,12 @@ std::string ClusterState::silence_text(int node, const Error& status) const {
 
 std::string ClusterState::early_exit_text(int node) const {
   const std::string last = members[node].last_logged.text();
-  return fmt::format("{0} exited before it responded, with {1}{2} (its log: nodes/{0}/node.log)",
-                     name(node), describe_end(members[node].last_end),
-                     last.empty() ? "" : ": " + Value(last).to_json());
+  const ProcessEnd& end = members[node].last_end;
+  return fmt::format(
+      "{0} exited before it responded, with {1}{2}{3} (its log: nodes/{0}/node.log)", name(node),
+      describe_end(end), last.empty() ? "" : ": " + Value(last).to_json(),
+      end.code == 0 && end.signal == 0 ? R"(; "start" must keep the server in the foreground)"
+                                       : "");
 }
 
 void ClusterState::await_answer(int node, Nanos limit, const Callback<Effect>& done) {
