@@ -33,6 +33,15 @@ std::string words_of(const std::string& text) {
   return line;
 }
 
+TEST(AgedSuites, ARestoreBootstrapsAGroupWhileALaterOneIsStillDown) {
+  const ScratchFolder out;
+  const Ended ended = run(with_aged_store(
+      "run --target=./staged.json --seed=1 --rate=100 --time-limit=1s --nemesis=backup --out=" +
+      out.path()));
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+  EXPECT_THAT(words_of(ended.out), HasSubstr("holds the fill and accepts writes"));
+}
+
 struct AgedCase {
   const char* name;
   const char* options;

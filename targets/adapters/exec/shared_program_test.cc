@@ -35,7 +35,7 @@ class SharedProgramTest : public testing::Test {
     ExecClientOptions options{
         .errors = std::make_shared<ErrorTable>(), .concurrent = true, .reports_lost_session = true};
     options.program.child.argv = std::move(argv);
-    return std::make_shared<SharedProgram>(loop_, options);
+    return std::make_shared<SharedProgram>(loop_, [options] { return options; });
   }
   std::unique_ptr<Client> open() {
     return std::move(*program_->open_session({"n1", "127.0.0.1:1", seconds(1)}));

@@ -53,22 +53,23 @@ void ClusterState::set_up(int stage, const Callback<void>& done) {
   }
   // Alongside the wait for answers: some stores answer only after it.
   for (const auto& [node, command] : bootstraps)
-    bootstrap(node, command, loop.now() + options.ready_within, finish);
+    bootstrap(node, stage, command, loop.now() + options.ready_within, finish);
 }
 
-void ClusterState::bootstrap(int node, const CommandSpec& command, Nanos limit,
+void ClusterState::bootstrap(int node, int stage, const CommandSpec& command, Nanos limit,
                              const Callback<void>& done) {
-  const auto again = [self = shared_from_this(), node, command, done](Nanos until) {
-    self->loop.at(self->loop.now() + kBootstrapPause, [self, node, command, until, done] {
-      self->bootstrap(node, command, until, done);
+  const auto again = [self = shared_from_this(), node, stage, command, done](Nanos until) {
+    self->loop.at(self->loop.now() + kBootstrapPause, [self, node, stage, command, until, done] {
+      self->bootstrap(node, stage, command, until, done);
     });
   };
   if (closing) return done(environment_error("bootstrap: the run has ended"));
-  for (const Member& member : members) {
-    if (member.running || !member.prepared) continue;  // or of a later stage
+  for (int other = 0; other < std::ssize(members); ++other) {
+    const Member& member = members[other];
+    if (member.running || topology[topology.group_of(other)].stage > stage) continue;
     if (member.restart != Restart::kNone && loop.now() < limit) return again(limit);
     if (member.starting) return again(loop.now() + options.ready_within);
-    return done(environment_error(early_exit_text(static_cast<int>(&member - members.data()))));
+    return done(environment_error(early_exit_text(other)));
   }
   const auto ended = [self = shared_from_this(), limit, again, done](const Result<void>& ran) {
     if (ran) return done(ran);

@@ -200,7 +200,8 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
   // The groups of this stage, and then those of the later ones.
   void set_up(int stage, const Callback<void>& done);
   // Repeated until it succeeds, because a daemon that runs may not be listening yet.
-  void bootstrap(int node, const CommandSpec& command, Nanos limit, const Callback<void>& done);
+  void bootstrap(int node, int stage, const CommandSpec& command, Nanos limit,
+                 const Callback<void>& done);
   void keep_bootstrap_output(const std::string& printed);
   // Once, before the first start.
   void prepare(int node, const Callback<Effect>& done);

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """One node with an index, a feed, an import and backups, which is correct unless it gets a flaw.
 
-store.py serve|backup|restore|reindex HOST PORT FLAW [DIRECTORY]
+store.py serve|backup|restore|import|reindex HOST PORT FLAW [DIRECTORY]
 """
 import json
 import os
@@ -144,6 +144,13 @@ def operate() -> None:
     sys.exit(reply.get("text"))
 
 
+def load_backup() -> None:
+    link = socket.create_connection((host, int(port)), 3).makefile("rw")
+    pairs = [json.loads(line)[:2] for line in open(sys.argv[5] + "/log")]
+    print(json.dumps(["load", "", pairs]), file=link, flush=True)
+    sys.exit(json.loads(link.readline()).get("text"))
+
+
 def restore() -> None:
     time.sleep(60 if flaw == "slow-restore" else 0)
     with open("data/log", "w") as log, open(sys.argv[5] + "/log") as backup:
@@ -152,4 +159,4 @@ def restore() -> None:
 
 
 os.makedirs("data", exist_ok=True)
-{"serve": serve, "restore": restore}.get(task, operate)()
+{"serve": serve, "restore": restore, "import": load_backup}.get(task, operate)()
