@@ -28,8 +28,9 @@ std::string fault(const char* kind, int from_ms, int to_ms) {
 std::string outcome(const std::string& script, const char* claims = "{}") {
   const Verdict verdict = testing_verdicts::judged_by(
       ttl_checker(), script, fmt::format(R"({{"model":"ttl","claims":{}}})", claims));
-  return verdict.safety == Safety::kInvalid ? verdict.reason
-                                            : std::string(to_string(verdict.word()));
+  return verdict.safety == Safety::kInvalid
+             ? verdict.reason.substr(0, verdict.reason.rfind(" on k"))
+             : std::string(to_string(verdict.word()));
 }
 
 TEST(Ttl, AKeyLastsForNineTenthsOfItsLife) {

@@ -65,7 +65,7 @@ const std::vector<Rule>& rules() {
       {"targets/adapters/",
        {"targets/encoding/", "targets/api/", "targets/asio/", "targets/stores/kv/", "targets/agent/process/child.h",
         "targets/agent/process/account.h", "targets/agent/process/image_roots.h", "targets/agent/fd.h",
-        "targets/agent/process/send_signal.h", "targets/agent/files.h", "targets/digest/", "checkers/history/"}},
+        "targets/agent/process/send_signal.h", "targets/agent/process/proc_fs.h", "targets/agent/files.h", "targets/digest/", "checkers/history/"}},
       {"targets/registry.cc", {"targets/api/", "targets/adapters/", "checkers/history/"}},
       {"nemesis/", {"targets/api/", "workloads/gen/", "checkers/history/"}},
       {"results/", {"results/", "checkers/"}},

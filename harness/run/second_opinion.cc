@@ -31,8 +31,7 @@ bool SecondOpinion::ends_session(Worker worker, const NodeInfo& node, const Op& 
     failing_since_.erase({node.index, request_kind(completion)});
     if (inquiry.kind == request_kind(completion)) give_up(inquiry);
   }
-  if (inquiry.step > Step::kStarting &&
-      loop_.now() > inquiry.began + outage_max_ * kOutagesPerInquiry)
+  if (inquiry.step != Step::kIdle && loop_.now() > inquiry.began + outage_max_ * kOutagesPerInquiry)
     give_up(inquiry);
   return due_.erase(worker) > 0;
 }
@@ -82,7 +81,7 @@ void SecondOpinion::take_new_answer(Inquiry& inquiry, const NodeInfo& node, cons
   due_.insert(inquiry.worker);
 }
 
-// Only the same worker's failures confirm, because another may be working on another key.
+// One failure must be of the same worker, because the others may be working on other keys.
 void SecondOpinion::take_old_failure(Worker worker, const NodeInfo& node, const Op& completion) {
   Inquiry& inquiry = inquiries_[node.index];
   const Symbol kind = request_kind(completion);
@@ -95,9 +94,9 @@ void SecondOpinion::take_old_failure(Worker worker, const NodeInfo& node, const 
     inquiry.step = Step::kAsksNew;
     inquiry.worker = worker;
     due_.insert(worker);
-  } else if (inquiry.step == Step::kAsksOld && worker == inquiry.worker &&
-             ++inquiry.answers == kOldFailures) {
-    conclude(node, completion);
+  } else if (inquiry.step == Step::kAsksOld) {
+    inquiry.has_failed_again |= worker == inquiry.worker;
+    if (++inquiry.answers >= kOldFailures && inquiry.has_failed_again) conclude(node, completion);
   }
 }
 

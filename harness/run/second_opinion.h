@@ -32,8 +32,9 @@ class SecondOpinion {
     Nanos began;
     std::unique_ptr<Client> program;  // until the worker takes it
     Worker worker = kNoWorker;
-    int answers = 0;           // in this step
-    bool was_refused = false;  // the new program, once
+    int answers = 0;                // in this step
+    bool was_refused = false;       // the new program, once
+    bool has_failed_again = false;  // that worker, in the old program
   };
   using Service = std::pair<int, Symbol>;  // a node and a kind of request
 

@@ -38,7 +38,7 @@ class RoundsTest : public ::testing::Test {
 TEST_F(RoundsTest, EveryAttemptIsShownEvenAfterResuming) {
   ScriptedExecutor executor(
       [](const TestCase&, const RunAttempt& attempt) -> std::optional<Verdict> {
-        if (attempt.number == 2) return std::nullopt;
+        if (attempt.number == 2 || attempt.number == 3) return std::nullopt;
         return Verdict{.safety = attempt.number == 1 ? Safety::kVacuous : Safety::kValid};
       });
   const std::string profile = R"({"cases": [{"name": "a"}]})";
@@ -47,9 +47,9 @@ TEST_F(RoundsTest, EveryAttemptIsShownEvenAfterResuming) {
       *certificate_from_value(certificate_to_value(run(profile, executor)), "");
   EXPECT_EQ(resumed.cells.at(0).status(), Status::kValid);
   EXPECT_THAT(resumed.assessment.actual.reason,
-              ::testing::HasSubstr("the harness failed in 1 attempt"));
+              ::testing::HasSubstr("the harness failed in 2 attempts"));
   for (const auto render : {certificate_html, certificate_junit, certificate_markdown, details})
-    for (const char* text : {"attempt 1 of 3", "attempt 2 of 3", "FAILED"})
+    for (const char* text : {"attempt 1 of 4", "attempt 2 of 4", "FAILED"})
       EXPECT_THAT(render(resumed), ::testing::HasSubstr(text));
 }
 

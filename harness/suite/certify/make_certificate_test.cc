@@ -49,7 +49,8 @@ TEST(Suite, OfTheBundledStoreHasARunForEveryClauseAndACanaryForMost) {
   EXPECT_THAT(suite->inventory.exclusions(), ::testing::ElementsAre(::testing::StartsWith("workload lease:"),
                                                         ::testing::StartsWith("workload log:"),
                                                         ::testing::StartsWith("workload queue:"),
-                                                        ::testing::StartsWith("membership:")));
+                                                        ::testing::StartsWith("membership:"),
+                                                        ::testing::StartsWith("workload ttl:")));
 }
 
 TEST(Suite, PlaysWhatComparesTokensWithEachSoundKindUnderTheSameSpec) {

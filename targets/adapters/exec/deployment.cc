@@ -23,8 +23,9 @@ constexpr Nanos kPreparationMax = seconds(60);
 constexpr const char* kNoFolder = "/nonexistent";
 
 // Syncs the file and its folders, or the first power loss could take the configuration away.
+// Its time is fixed, so that writing it again after a wipe does not make it look like data.
 constexpr const char* kWriteFile = R"sh(p=./$1
-mkdir -p "${p%/*}" && cat >"$p" || exit
+mkdir -p "${p%/*}" && cat >"$p" && touch -t 200001010000 "$p" || exit
 while [ "$p" != . ]; do sync "$p" || exit; p=${p%/*}; done)sh";
 
 bool has_slash(const std::string& path) { return path.find('/') != std::string::npos; }

@@ -28,7 +28,7 @@ constexpr const char* kWhole = R"({
   "start": ["{bin}/mystored", "--cluster={peers:{node}={address}:{peer_port}}"],
   "env": {"LEVEL": "{option:level}"},
   "install": ["mkdir", "-p", "{folder}/db"], "wipe": ["rm", "-rf", "{folder}/db"],
-  "stop": ["{bin}/ctl", "stop"],
+  "stop": ["{bin}/ctl", "stop"], "after_start": ["{bin}/ctl", "unlock", "{bootstrap}"],
   "daemons": {"proxy": ["{path:proxy}", "{port:admin}"]}, "ports": ["admin"], "user": "db",
   "requires": {"proxy": {"path": "proxyd"}}, "files": {"id": ["{index}"]}, "scratch": ["tmp"],
   "bootstrap": ["{bin}/ctl", "init"], "store_version": ["{bin}/ctl", "-v"], "endpoints": "",
