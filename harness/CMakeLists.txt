@@ -24,7 +24,7 @@ assay_program(assay cli/main.cc PLANTED DEPS harness_cli)
 assay_program(assay-static "cli/main.cc;cli/static/runtime.cc" PORTABLE EXTRA PLANTED DEPS harness_cli)
 
 set(mostly_waiting SlurmRun RedisRun SecuredEtcd ExecRun ZooKeeperRun SqlRun EtcdFindings Guide Try TracedRun
-                   GroupedStores OwnWorkloads ProtocolClients ImageRun */FlawedStores */AgedStores */OwnClients AgedSuites */Mistakes */Endings */ShippedStores HostsRun LabCommand */NodeFaultRuns)
+                   GroupedStores OwnWorkloads ProtocolClients ImageRun */FlawedStores */AgedStores AgedSuites */Mistakes */Endings */ShippedStores HostsRun LabCommand */NodeFaultRuns)
 list(JOIN mostly_waiting ".*:" mostly_waiting)
 assay_module(harness_e2e PLANTED SERIAL SECOND_LANE "${mostly_waiting}.*" FOLDERS e2e
              DEPS harness_cli testing_paths TEST_NEEDS programs exec-rehearsal)

@@ -114,10 +114,15 @@ void report_shortfall(const History& history, const Shortfall& shortfall, Verdic
   if (const std::string said = broken_clients(history, begin, end, kind); !said.empty())
     return set_aside({ExcuseCause::kClient, what, said}, begin, verdict);
   const Nanos allowed = gap_max_of(history.header());
-  for (const StuckClient& stuck : stuck_clients(history))
-    if (const Nanos since = stuck.time - stuck.span;
-        since <= std::min(end, begin + allowed) && end - allowed <= stuck.time)
+  for (const StuckClient& stuck : stuck_clients(history)) {
+    const Nanos since = stuck.time - stuck.span;
+    if (since >= end || stuck.time < end - allowed) continue;
+    if (since <= begin + allowed)
       return set_aside({ExcuseCause::kClient, what, evidence_of(stuck)}, begin, verdict);
+    // The time before, in which a new program failed too, needs an excuse of its own.
+    if (const std::string trouble = explaining_trouble(history, begin, since); !trouble.empty())
+      return set_aside({ExcuseCause::kHost, what, trouble}, begin, verdict);
+  }
   worsen_progress(Progress::kBlocked, what, verdict);
   const Anomaly anomaly{.begin = begin, .end = std::min(end, begin + allowed)};
   if (nodes.empty()) verdict.anomalies.push_back(anomaly);

@@ -210,12 +210,12 @@ TEST_F(CertifyTest, AFolderWithoutAStoredProfileStillVerifiesAndMerges) {
   }
 }
 
-TEST_F(CertifyTest, AHarnessFailureIsNeitherRetriedNorCalledVacuous) {
+TEST_F(CertifyTest, AHarnessFailureIsTriedOnceMoreAndNotCalledVacuous) {
   const Ended ended = run(assay({"certify", "--profile", three_cases(), "--shard", "1/3", "--json",
                                  "--bin-dir", programs_with("assay-raft", "exit 1"), "--out", scratch_.path()}));
   EXPECT_EQ(ended.code, 255) << ended.err;
   EXPECT_EQ(ended.json().text_or("word", ""), "failed");
-  EXPECT_EQ(lines_of(certificate_in(scratch_.path()) + "/cells.jsonl"), 1u);
+  EXPECT_EQ(lines_of(certificate_in(scratch_.path()) + "/cells.jsonl"), 2u);
 }
 
 TEST_F(CertifyTest, AnUndecidedHistoryIsRecheckedAndKept) {

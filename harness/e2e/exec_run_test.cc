@@ -124,7 +124,7 @@ TEST_F(ExecRun, AFailedStartQuotesTheErrorAndNotItsStack) {
       "client": ["true"], "claims": {"read": "stale"}})";
   const Ended ended = run({"--time-limit", "2s"});
   EXPECT_EQ(ended.code, 255);
-  EXPECT_THAT(ended.err, HasSubstr(R"(which has the line "NoSuchMethodError")"));
+  EXPECT_THAT(ended.err, HasSubstr(R"(with code 1: "starting | NoSuchMethodError" )"));
 }
 
 TEST_F(ExecRun, TheServerRunsAsItsUser) {

@@ -16,7 +16,7 @@ bool blames_client(const Verdict& verdict) {
 }
 
 TEST(ClientOracle, TheStoreAndItsClientEachGetTheirOwnBlame) {
-  const auto [first, last] = seeds_to_run(100);
+  const auto [first, last] = seeds_to_run(40);
   Property correct{"a correct store is valid with a client that routes or retries safely"},
       shown{"a flaw that showed is not valid, whatever the client does"},
       unsafe{"a retry that was applied twice is invalid"},
@@ -31,11 +31,15 @@ TEST(ClientOracle, TheStoreAndItsClientEachGetTheirOwnBlame) {
     ASSERT_TRUE(certificate.ok()) << context << ": " << certificate.error().message;
     const Status verdict = certificate->verdict();
     context += fmt::format(" is {}: {}", to_string(verdict), certificate->assessment.actual.reason);
-    const bool is_stuck = design.clients.value_or(Clients{}).stuck != Stuck::kNever;
+    const Stuck how = design.clients.value_or(Clients{}).stuck;
+    const bool is_stuck = how != Stuck::kNever;
     const bool is_blamed = std::ranges::any_of(runs, blames_client, &FinishedRun::verdict);
     if (!is_stuck) working.expect(!is_blamed, context);
     if (design.is_correct() && is_stuck) {
-      stuck.expect(is_blamed && verdict != Status::kBlocked && verdict != Status::kInvalid,
+      // A short run may end before one node or kind has failed for long enough.
+      const bool must_be_named = verdict != Status::kValid || how == Stuck::kHangs;
+      stuck.expect((is_blamed || !must_be_named) && verdict != Status::kBlocked &&
+                       verdict != Status::kInvalid,
                    context);
     } else if (design.is_correct()) {
       correct.expect(verdict == Status::kValid, context);

@@ -160,7 +160,7 @@ struct Design {
   std::string sides;              // of a long partition in a first test case: "n1+n4/n2+n3"
 
   Copies copies = {};
-  std::optional<Clients> clients = {};
+  std::optional<Clients> clients;
 
   Retries retries() const { return clients ? clients->retries : Retries::kNever; }
   bool is_correct() const { return !flaw && retries() != Retries::kUnsafe; }

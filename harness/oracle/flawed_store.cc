@@ -11,7 +11,10 @@ bool is_final(const Op& op) { return op.extra["phase"] == Value("final"); }
 
 // What the manual allows: ten election timeouts, at least 4 s, and an operation's timeout.
 Nanos allowed_outage(const Design& design) {
-  return std::max(seconds(4), design.quirks.election * 10) + seconds(1);
+  const Nanos timeout = design.retries() == Retries::kNever
+                            ? seconds(1)
+                            : std::max(seconds(3), design.quirks.election * 4);
+  return std::max(seconds(4), design.quirks.election * 10) + timeout;
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <filesystem>
 #include <fstream>
 
 #include "harness/e2e/program.h"
@@ -81,9 +82,11 @@ TEST_F(FirstFailures, AServerThatExitsGivesItsCodeAndLastLines) {
 
 TEST_F(FirstFailures, ASuiteStopsAtTheFirstCaseThatCannotStart) {
   replace("store.py", "leader = ", "sys.exit('no licence')\nleader = ");
-  EXPECT_THAT(failure_of({"certify", "--target=s.json", "--jobs=1", "--out=out"}),
+  EXPECT_THAT(failure_of({"certify", "--target=s.json", "--jobs=1"}),
               ContainsRegex("the store cannot start: .*no licence.*next: assay try s.json"));
-  const std::string certificate = text_of_file(folder_ + "/out/suites/latest/certificate.json");
+  const std::string certificate =
+      text_of_file(std::filesystem::directory_iterator(folder_ + "/results/certificates")->path() /
+                   "certificate.json");
   EXPECT_THAT(certificate, ContainsRegex(R"("cause": *"no-start")"));
 }
 

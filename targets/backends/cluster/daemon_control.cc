@@ -99,7 +99,7 @@ void ClusterState::run_after_start(int node, int starts) {
 // After a first start, the description is a likelier cause than the store.
 std::string ClusterState::silence_text(int node, const Error& status) const {
   const NodeInfo& info = layout.nodes[node];
-  const std::string text = name(node) + " was started but is not responding: " + status.message;
+  std::string text = name(node) + " was started but is not responding: " + status.message;
   if (members[node].starts > 1) return text;
   const std::string advice =
       members[node].lacks_command.empty() ? target.daemons()->advice_on_silence(info) : "";

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""One node that is locked after each start, recognizes retries, lets keys expire and indexes values.
+"""One node that starts locked, recognizes retries, lets keys expire and indexes values.
 
 store.py serve HOST PORT FLAW, or store.py init|unlock HOST PORT SECRET
 """
@@ -39,7 +39,8 @@ def change(request: str, f: str, key: str, value: Any) -> None:
     expiry = time.time() + value[1] / 1000 if f == "put-ttl" and value[1] else float("inf")
     if word == "keeps-old-timer" and read(key) is not None:
         expiry = min(expiry, rows[key][1])
-    new = value[1] if f == "cas" else value[0] if f == "put-ttl" else None if f == "delete" else value
+    new = value[1] if f == "cas" else value[0] if f == "put-ttl" else value
+    new = None if f == "delete" else new
     with open("data/log", "a") as log:
         print(json.dumps([request, answer, key, new, expiry]), file=log)
     apply(request, answer, key, new, expiry)

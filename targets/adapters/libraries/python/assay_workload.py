@@ -266,7 +266,7 @@ def _check(workload: Any, request: Json) -> Json:
     def time(seconds: float | None) -> float:
         return float("inf") if seconds is None else seconds
 
-    ops = [{"end": time(None), **op} for op in request["history"]]
+    ops: list[Json] = [{"end": time(None), **op} for op in request["history"]]
     for op, (start, end) in zip(ops, request.get("times", [])):
         op.update(start_time=start, end_time=time(end))
     workload.run_faults = [
