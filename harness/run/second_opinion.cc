@@ -49,6 +49,11 @@ bool SecondOpinion::is_deciding() const {
   });
 }
 
+void SecondOpinion::note_fault() {
+  for (auto& [index, inquiry] : inquiries_)
+    if (inquiry.step == Step::kAsksOld) give_up(inquiry);
+}
+
 void SecondOpinion::begin(const NodeInfo& node, Symbol kind) {
   Inquiry& inquiry = inquiries_[node.index] = {Step::kStarting, kind, loop_.now()};
   next_start_ = loop_.now() + outage_max_ / 2;  // or their starts would starve the store
@@ -102,11 +107,15 @@ void SecondOpinion::take_old_failure(Worker worker, const NodeInfo& node, const 
 
 void SecondOpinion::conclude(const NodeInfo& node, const Op& completion) {
   const Service service{node.index, inquiries_[node.index].kind};
+  // The first failures may have been of other kinds.
+  Nanos since = loop_.now();
+  for (const auto& [other, time] : failing_since_)
+    if (other.first == node.index) since = std::min(since, std::max(time, new_failed_at_[other]));
   const OpError error = completion.error.value_or(OpError{});
   const StuckClient stuck{
       node.name, std::string(service.second.text()),
       fmt::format("{}{}{:.200}", error.cls.text(), error.text.empty() ? "" : ": ", error.text),
-      loop_.now() - std::max(failing_since_[service], new_failed_at_[service])};
+      loop_.now() - std::max(since, new_failed_at_[service])};
   recorder_.observe(Symbol(kStuckClientLine), stuck.to_value());
   for (auto& [index, inquiry] : inquiries_) give_up(inquiry);
   failing_since_.clear();

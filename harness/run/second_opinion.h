@@ -23,6 +23,7 @@ class SecondOpinion {
   std::unique_ptr<Client> client_for(Worker worker, const NodeInfo& node);  // null: the usual one
   // A new program has been served, so a further fault or the run's end would leave the cause open.
   bool is_deciding() const;
+  void note_fault();  // after which the old program may fail for another reason
 
  private:
   enum class Step : uint8_t { kIdle, kStarting, kAsksNew, kAsksOld };
