@@ -278,12 +278,14 @@ Runner::Ports Segment::ports() {
     return second_opinion_ && !plan_.is_held(worker) &&
            second_opinion_->ends_session(worker, node_of(worker), completion);
   };
-  return {
-      .open_client = std::bind_front(&Segment::open_client, this),
-      .node_of = [this](Worker worker) { return Symbol(node_of(worker).name); },
-      .nemesis = [this](Worker lane, const Op& op,
-                        auto done) { lanes_->invoke(lane - plan_.clients(), op, std::move(done)); },
-      .ends_session = ends_session};
+  return {.open_client = std::bind_front(&Segment::open_client, this),
+          .node_of = [this](Worker worker) { return Symbol(node_of(worker).name); },
+          .nemesis =
+              [this](Worker lane, const Op& op, auto done) {
+                if (second_opinion_) second_opinion_->note_fault();
+                lanes_->invoke(lane - plan_.clients(), op, std::move(done));
+              },
+          .ends_session = ends_session};
 }
 
 }  // namespace assay

@@ -130,6 +130,8 @@ void ClusterState::restore_before_start(const ActionCall& backup, const Callback
   set_up_failed = false;
   run_in_turn(std::move(steps), [=](const Result<void>& emptied) {
     if (!emptied) return done(emptied.error());
+    // A program may remember the old cluster, whose epochs the new one begins again.
+    if (ClientPrograms* programs = self->target.client_programs()) programs->renew();
     if (commands.simulated) commands.simulated();
     self->run_restore(backup, &RestoreCommands::before_start, restoring, done);
   });
