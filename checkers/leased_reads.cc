@@ -13,11 +13,6 @@
 namespace assay {
 namespace {
 
-bool voids_leases(FaultEffect effect) {
-  using enum FaultEffect;
-  return effect == kPause || effect == kThreadStall || effect == kCpu || effect == kClock;
-}
-
 Op failure_of(const Operation& read) {
   Op line = complete(read.invocation(), OpType::kFail, {.cls = Symbol("unavailable")});
   line.index = read.return_index();
@@ -27,9 +22,7 @@ Op failure_of(const Operation& read) {
 
 // A read that began before the fault can still be placed there, so only later ones are left out.
 PlantedError reads_without_lease(const History& history) {
-  // By then the lease has ended by its holder's clock too.
-  const Nanos aftermath =
-      std::max(seconds(2), timing_of(history.header()).election_timeout_min * 2);
+  const Nanos aftermath = lease_aftermath(timing_of(history.header()).election_timeout_min);
   const std::vector<FaultInterval> faults = fault_intervals(history);
   PlantedError failures;
   for (size_t id = 0; id < history.size(); ++id) {
@@ -53,6 +46,13 @@ bool has_unwritten_value(const Verdict& verdict) {
 }
 
 }  // namespace
+
+bool voids_leases(FaultEffect effect) {
+  using enum FaultEffect;
+  return effect == kPause || effect == kThreadStall || effect == kCpu || effect == kClock;
+}
+
+Nanos lease_aftermath(Nanos election_timeout) { return std::max(seconds(2), election_timeout * 2); }
 
 Verdict excuse_leased_reads(const History& history, const Checker& checker, const Budget& budget,
                             Verdict verdict) {

@@ -148,7 +148,7 @@ void AgingLoad::read(const FillSource& source, FillKey key) {
     for (FillKey at = keys.first; const FillVersion found : answer.versions) {
       if (found == kForeignVersion ||
           (!store_.may_lag(source) && !store_.ledger().is_current(at, found) &&
-           !store_.plan().target->claims().leased_reads)) {
+           begin > may_be_old_until_)) {
         const KeyMismatch wrong = store_.mismatch(at, found, answer.text);
         return on_wrong_answer_(
             {.kind = source.view == nullptr ? CopyKind::kKeys : CopyKind::kView,

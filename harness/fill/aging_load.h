@@ -18,6 +18,9 @@ class AgingLoad {
   void action_begins();
   void action_ends();
 
+  // Reads that begin by then may be old, because a lease cannot be trusted.
+  void allow_old_reads_until(Nanos time) { may_be_old_until_ = time; }
+
   std::vector<FillKey> hot_keys() const;
 
  private:
@@ -41,6 +44,7 @@ class AgingLoad {
   bool running_ = false;
   int credit_ = 0;  // in requests of the workload
   Nanos burst_until_, next_burst_, next_list_;
+  Nanos may_be_old_until_{-1};
   Run run_;
   std::deque<std::pair<const StoreView*, FillKey>> due_reads_;
 };

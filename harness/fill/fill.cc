@@ -5,6 +5,7 @@
 #include "checkers/history/finding_kinds.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/leased_reads.h"
 #include "checkers/words.h"
 #include "harness/fill/exercise.h"
 #include "harness/fill/fill_writer.h"
@@ -137,6 +138,7 @@ void Fill::see(const Op& line) {
   // A measurement must have no other load.
   if (line.f == f::phase && !plan_.spec.measure)
     aging_.set_running(line.value["phase"] == Value("load"));
+  if (line.process == kNemesis) note_fault(line);
   if (line.process != kNemesis || !line.value["installed"].is_null()) return;  // a completion
   for (const PlannedFault& fault : plan_.cluster_faults)
     if (const std::string kind(fault.nemesis->kind());
@@ -145,6 +147,22 @@ void Fill::see(const Op& line) {
       changes_before_action_ = store_.changes();
       aging_.action_begins();
     }
+}
+
+void Fill::note_fault(const Op& line) {
+  for (const PlannedFault& fault : plan_.cluster_faults) {
+    const std::string kind(fault.nemesis->kind());
+    const bool starts = started_fault(line.f) == kind;
+    const bool ends = stopped_fault(line.f) == kind && !line.value["healed"].is_null();
+    if ((!starts && !ends) || !voids_leases(fault.nemesis->traits().effect)) continue;
+    const Claims claims = plan_.target->claims();
+    const bool changes =
+        starts ? voiding_leases_.insert(kind).second : voiding_leases_.erase(kind) > 0;
+    if (changes && claims.leased_reads)
+      aging_.allow_old_reads_until(voiding_leases_.empty()
+                                       ? store_.now() + lease_aftermath(claims.election_timeout_min)
+                                       : kNever);
+  }
 }
 
 std::optional<ActionCall> Fill::note(const ActionCall& call) {

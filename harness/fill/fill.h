@@ -45,6 +45,7 @@ class Fill {
   std::optional<ActionCall> note(const ActionCall& call);
   // After the last segment. An error is a failure of the harness.
   void restore(const Restorer& restorer, const Callback<void>& done);
+  void set_sessions(FillSessions sessions) { store_.set_sessions(std::move(sessions)); }
   void hurry() { store_.hurry(); }
   void stop() { store_.stop(); }  // records what is proven; no `done` runs after it has returned
 
@@ -56,6 +57,7 @@ class Fill {
   void exercise(FillKey first, FillKey stride, int count, const Done& done);
   void await_replicas(Nanos began, const Done& done);
   void note_size();
+  void note_fault(const Op& line);
   void record(const CopyCheck& check);
   std::vector<int> running_nodes() const;
   SweepRequest sweep_request(std::vector<FillKey> blocks);
@@ -73,6 +75,7 @@ class Fill {
   // In this segment: the views, and "" for the nodes.
   std::set<std::string> failed_, wrong_under_load_;
   int64_t changes_before_action_ = 0, backups_taken_ = 0;
+  std::set<std::string> voiding_leases_;  // the kinds of fault that are in force
   std::string stalled_;
   Nanos writing_time_, written_at_;
   FillKey swept_to_ = 0;

@@ -5,15 +5,23 @@
 namespace assay {
 namespace {
 
-Runner::Ports fill_ports(Loop& loop, const ClusterPlan& plan) {
+Runner::Ports fill_ports(Loop& loop, const ClusterPlan& plan, const FillSessions& sessions) {
   const auto node_of = [&plan](Worker worker) -> const NodeInfo& {
     return plan.layout.nodes[plan.client_nodes[worker / plan.fill_clients_per_node()]];
   };
   return {.open_client =
-              [&loop, &plan, node_of](Worker worker, auto done) {
+              [&loop, &plan, &sessions, node_of](Worker worker, auto done) {
+                if (sessions.client_for)
+                  if (auto client = sessions.client_for(worker, node_of(worker)))
+                    return done(std::move(client));
                 plan.target->open_client(loop, node_of(worker), std::move(done));
               },
-          .node_of = [node_of](Worker worker) { return Symbol(node_of(worker).name); }};
+          .node_of = [node_of](Worker worker) { return Symbol(node_of(worker).name); },
+          .ends_session =
+              [&sessions, node_of](Worker worker, const Op& completion) {
+                return sessions.ends_session &&
+                       sessions.ends_session(worker, node_of(worker), completion);
+              }};
 }
 
 }  // namespace
@@ -51,14 +59,14 @@ class FillClients::Dispatcher final : public Generator {
   std::map<Worker, Done> waiting_;
 };
 
-FillClients::FillClients(Loop& loop, const ClusterPlan& plan)
+FillClients::FillClients(Loop& loop, const ClusterPlan& plan, const FillSessions& sessions)
     : per_node_(plan.fill_clients_per_node()),
       queues_(plan.client_nodes.size()),
       open_(queues_.size()),
       unrecorded_(loop, no_file_, {}),
       runner_(loop, unrecorded_,
               {.clients = per_node_ * plan.client_node_count(), .op_timeout = plan.spec.op_timeout},
-              fill_ports(loop, plan)) {
+              fill_ports(loop, plan, sessions)) {
   unrecorded_.close();
   runner_.run(std::make_unique<Dispatcher>(*this), [] {});
 }

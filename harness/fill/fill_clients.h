@@ -9,11 +9,18 @@
 
 namespace assay {
 
+// What may replace their clients: see SecondOpinion. Its workers are numbered from 0.
+struct FillSessions {
+  std::function<std::unique_ptr<Client>(Worker, const NodeInfo&)> client_for;  // null: the usual
+  std::function<bool(Worker, const NodeInfo&, const Op& completion)> ends_session;
+};
+
 class FillClients {
  public:
   using Done = std::function<void(const Op& completion)>;
 
-  FillClients(Loop& loop, const ClusterPlan& plan);
+  // The references must outlive it. The members of `sessions` may be empty, and may change.
+  FillClients(Loop& loop, const ClusterPlan& plan, const FillSessions& sessions);
 
   // `node` indexes Plan::client_nodes. The request waits for a free client, and `done` never runs
   // inside the call.

@@ -29,7 +29,7 @@ FillStore::FillStore(Loop& loop, const ClusterPlan& plan, Recorder& recorder)
       reads_are_fresh_(sees_acknowledged_writes(plan.target->claims().read)),
       // The padding leaves room for a longer number than these.
       padding_(plan.fill.value_bytes + 12, Rng(plan.seed).stream("fill")),
-      clients_(std::make_unique<FillClients>(loop, plan)),
+      clients_(std::make_unique<FillClients>(loop, plan, sessions_)),
       adopted_(kFirstFillKey),
       rests_until_(plan.client_nodes.size()) {
   ledger_.add_keys(kFirstFillKey);
@@ -50,7 +50,7 @@ void FillStore::stop() {
 }
 
 void FillStore::reconnect() {
-  clients_ = std::make_unique<FillClients>(loop_, plan_);
+  clients_ = std::make_unique<FillClients>(loop_, plan_, sessions_);
   if (stopped_) clients_->stop();
 }
 

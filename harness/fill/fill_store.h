@@ -57,6 +57,7 @@ class FillStore {
   const ClusterPlan& plan() const { return plan_; }
   FillLedger& ledger() { return ledger_; }
   FillClients& clients() { return *clients_; }
+  void set_sessions(FillSessions sessions) { sessions_ = std::move(sessions); }
   const std::vector<StoreView>& views() const { return views_; }
   bool serves(Symbol op) const;
   int64_t loaded() const { return loaded_; }
@@ -117,6 +118,7 @@ class FillStore {
   const std::vector<StoreView> views_ = plan_.target->views();
   const bool reads_are_fresh_;
   const ValuePadding padding_;
+  FillSessions sessions_;
   std::unique_ptr<FillClients> clients_;
   FillLedger ledger_;
   std::vector<AdoptedKey> adopted_;
