@@ -5,6 +5,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
+#include "checkers/history/routing.h"
 #include "checkers/history/topology.h"
 #include "checkers/history/vocabulary.h"
 
@@ -147,11 +148,13 @@ FinalReadAudit::FinalReadAudit(const History& history, std::string_view phase) {
   AuditLedger ledger(Topology(history.header()).client_nodes().size());
   std::map<std::pair<Symbol, Symbol>, std::pair<Value, Token>> answers;  // the latest
   std::set<Symbol> asked_nodes, asked_keys;
+  const Routing routing(history.header());
   for (size_t id = 0; id < history.size(); ++id) {
     const Operation op = history[id];
     if (phase_of(op) != phase || op.return_position() == kOpen) continue;
     ok += op.type() == OpType::kOk;
     asked_nodes.insert(op.node());
+    if (const Symbol server = routing.contact(op); !server.empty()) servers.emplace(server.text());
     if (is_queue_call(op.f())) continue;
     ClientRequest request = client_request(op);
     request.kind = !op.key().empty()       ? op.key()

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -64,8 +65,9 @@ struct FinalReadAudit {
 
   std::vector<Unserved> unread;  // never answered by that node; `kind` names the key
   int64_t ok = 0;
-  size_t nodes = 0, keys = 0;  // that were asked
-  Nanos progress = kNever;     // the last answer that was new, or else the first request
+  size_t nodes = 0, keys = 0;     // that were asked
+  std::set<std::string> servers;  // the nodes that certainly served one
+  Nanos progress = kNever;        // the last answer that was new, or else the first request
   Nanos end;
 };
 

@@ -357,7 +357,18 @@ class ProgressCheck {
     verdict_.counts.emplace_back("final operations ok", finals.ok);
     report_unread(finals, "final reads");
     report_unread(FinalReadAudit(history_, kAfterActions), "reads that followed the last actions,");
-    seen_.push_back("final operations succeeded on " + counted(finals.nodes, "node", "nodes"));
+    const bool is_routed = finals.servers.size() < finals.nodes;
+    if (is_routed)
+      verdict_.facts.emplace_back(
+          fact::kNotTested,
+          "final reads on each node: the client routes, and " +
+              (finals.servers.empty()
+                   ? "does not say which node served them"
+                   : "they reached only " +
+                         listed(std::vector(finals.servers.begin(), finals.servers.end()))));
+    seen_.push_back(is_routed ? "final operations succeeded"
+                              : "final operations succeeded on " +
+                                    counted(finals.nodes, "node", "nodes"));
   }
 
   void report_unread(const FinalReadAudit& reads, std::string_view which) {

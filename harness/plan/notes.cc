@@ -1,6 +1,8 @@
 #include "harness/plan/notes.h"
 
 #include <algorithm>
+#include <functional>
+#include <ranges>
 
 #include "checkers/history/claims.h"
 #include "checkers/history/fill_records.h"
@@ -57,6 +59,12 @@ void note_what_is_not_tested(Plan& plan) {
       plan.not_tested.push_back(std::string(what) + ": " + plan.spec.target + " starts no nodes");
     return;
   }
+  const ClientPrograms* programs = plan.target->client_programs();
+  if (programs != nullptr && programs->can_hold() && !plan.spec.measure &&
+      std::ranges::none_of(std::views::iota(0, plan.concurrency),
+                           std::bind_front(&Plan::is_held, &plan)))
+    plan.not_tested.emplace_back(
+        "the workload on an old and a new leader at once: none of its workers is held to a node");
   if (plan.is_simulated())
     plan.not_tested.emplace_back(
         "real processes: sockets, files, threads and clocks are simulated (--backend process)");
