@@ -119,6 +119,9 @@ class ModelTarget final : public Target,
   void open_new_program(Loop& loop, const NodeInfo& node, Opened done) override {
     open(loop, {.node = node.index}, done);
   }
+  void open_new_held_program(Loop& loop, const NodeInfo& node, Opened done) override {
+    open_held_client(loop, node, done);
+  }
   void renew() override { is_renewed_ = true; }
   void status(Loop& loop, const NodeInfo& node, Callback<Value> done) override {
     const auto answer = [open = std::make_shared<Callback<Value>>(done)](Result<Value> status) {

@@ -2,9 +2,13 @@
 
 #include <algorithm>
 
+#include "checkers/cluster/demand.h"
 #include "checkers/cluster/requests.h"
 #include "checkers/cluster/stuck_client.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/message_calls.h"
+#include "checkers/history/vocabulary.h"
+#include "harness/run/repeated_read.h"
 
 namespace assay {
 namespace {
@@ -47,6 +51,53 @@ bool SecondOpinion::is_deciding() const {
     return (one.step == Step::kAsksOld || (one.step == Step::kAsksNew && one.answers > 0)) &&
            loop_.now() <= one.began + outage_max_ * kOutagesPerInquiry;
   });
+}
+
+void SecondOpinion::note_completion(Worker worker, const NodeInfo& node, bool is_held,
+                                    const Op& completion) {
+  if (demand::is_write(completion) || completion.f == f::watch || is_queue_call(completion.f))
+    return;
+  const Inquiry& inquiry = inquiries_[node.index];
+  if (inquiry.step == Step::kAsksNew && inquiry.worker == worker) return;  // not the old program
+  const std::pair path(node.index, is_held);
+  if (!is_failure(completion)) return void(failed_reads_.erase(path));
+  FailedRead& read = failed_reads_[path];
+  read = {worker, completion, read.count == 0 ? loop_.now() : read.since, read.count + 1};
+}
+
+void SecondOpinion::repeat_failed_reads(const Open& open, Nanos timeout,
+                                        const std::function<void()>& done) {
+  std::erase_if(failed_reads_, [](const auto& one) { return one.second.count < kOldFailures; });
+  if (failed_reads_.empty()) {
+    if (has_stuck_reader_) replace_programs();
+    return done();
+  }
+  const auto entry = failed_reads_.extract(failed_reads_.begin());
+  const FailedRead& read = entry.mapped();
+  const Symbol kind = request_kind(read.completion);
+  const Nanos since = std::max(read.since, new_failed_at_[{entry.key().first, kind}]);
+  Op request = read.completion;
+  request.type = OpType::kInvoke;
+  request.error.reset();
+  const auto through = [=, alive = std::weak_ptr(alive_)](Program program) {
+    return [=](ClientPrograms::Opened opened) {
+      if (!alive.expired()) open(read.worker, program, std::move(opened));
+    };
+  };
+  const auto after_old = [=, this, alive = std::weak_ptr(alive_)](bool is_served) {
+    if (alive.expired()) return;
+    if (!is_served) blame_client(read.completion, kind, since);
+    has_stuck_reader_ |= !is_served;
+    repeat_failed_reads(open, timeout, done);
+  };
+  repeat_read(
+      loop_, {through(Program::kNew), request, timeout, kNewAnswers, 2},
+      [=, &loop = loop_, alive = std::weak_ptr(alive_)](bool is_served) {
+        if (alive.expired()) return;
+        // Then the store is at fault, whatever the other programs do.
+        if (!is_served) return done();
+        repeat_read(loop, {through(Program::kOld), request, timeout, 1, kOldFailures}, after_old);
+      });
 }
 
 void SecondOpinion::note_fault() {
@@ -94,7 +145,7 @@ void SecondOpinion::take_old_failure(Worker worker, const NodeInfo& node, const 
   const Nanos since = failing_since_.try_emplace({node.index, kind}, now).first->second;
   if (inquiry.step == Step::kIdle) {
     // A new program may get stuck as the old one did, so it is replaced for as long as both fail.
-    if (now - std::max(since, inquiry.began) > outage_max_ && now >= next_start_) begin(node, kind);
+    if (now - std::max(since, inquiry.began) > patience_ && now >= next_start_) begin(node, kind);
   } else if (inquiry.step == Step::kStarting && inquiry.program && kind == inquiry.kind) {
     inquiry.step = Step::kAsksNew;
     inquiry.worker = worker;
@@ -111,14 +162,23 @@ void SecondOpinion::conclude(const NodeInfo& node, const Op& completion) {
   Nanos since = loop_.now();
   for (const auto& [other, time] : failing_since_)
     if (other.first == node.index) since = std::min(since, std::max(time, new_failed_at_[other]));
-  const OpError error = completion.error.value_or(OpError{});
-  const StuckClient stuck{
-      node.name, std::string(service.second.text()),
-      fmt::format("{}{}{:.200}", error.cls.text(), error.text.empty() ? "" : ": ", error.text),
-      loop_.now() - std::max(since, new_failed_at_[service])};
-  recorder_.observe(Symbol(kStuckClientLine), stuck.to_value());
+  blame_client(completion, service.second, std::max(since, new_failed_at_[service]));
   for (auto& [index, inquiry] : inquiries_) give_up(inquiry);
   failing_since_.clear();
+  failed_reads_.clear();
+  replace_programs();
+}
+
+void SecondOpinion::blame_client(const Op& completion, Symbol kind, Nanos since) {
+  const OpError error = completion.error.value_or(OpError{});
+  const StuckClient stuck{
+      std::string(completion.node.text()), std::string(kind.text()),
+      fmt::format("{}{}{:.200}", error.cls.text(), error.text.empty() ? "" : ": ", error.text),
+      loop_.now() - since};
+  recorder_.observe(Symbol(kStuckClientLine), stuck.to_value());
+}
+
+void SecondOpinion::replace_programs() {
   programs_.renew();
   due_ = workers_;
 }

@@ -172,6 +172,7 @@ class ClientPrograms {
   virtual void open_held_client(Loop& loop, const NodeInfo& node, Opened done) = 0;
   // In a program of its own, which has answered a first request.
   virtual void open_new_program(Loop& loop, const NodeInfo& node, Opened done) = 0;
+  virtual void open_new_held_program(Loop& loop, const NodeInfo& node, Opened done) = 0;
   // Clients that are opened from now on come from new programs.
   virtual void renew() = 0;
 };

@@ -124,6 +124,10 @@ class ProgramConnector : public Connector, ClientPrograms {
     pool->take(std::move(done));
   }
 
+  void open_new_held_program(Loop& loop, const NodeInfo& node, Opened done) override {
+    held_->open_new_program(loop, node, std::move(done));
+  }
+
   // An old program ends with its last session.
   void renew() override {
     for (Member& member : members_) {
