@@ -37,7 +37,8 @@ void check_members(const SharedReadiness& ready) {
 }
 
 void check_clients(const SharedReadiness& ready) {
-  ready->plan.target->try_clients(ready->loop, then_step(ready, check_members));
+  try_clients_aloud(ready->loop, *ready->plan.target, ready->awaited,
+                    then_step(ready, check_members));
 }
 
 // Empty once the load can begin.
@@ -66,6 +67,23 @@ void await_statuses(const SharedReadiness& ready) {
 }
 
 }  // namespace
+
+void try_clients_aloud(Loop& loop, Target& target, std::function<void(const std::string&)> awaited,
+                       const Callback<void>& done) {
+  constexpr Nanos kSlowStart = seconds(3);
+  const auto has_ended = std::make_shared<bool>(false);
+  if (target.client_programs() != nullptr)
+    loop.at(loop.now() + kSlowStart, [has_ended, awaited = std::move(awaited)] {
+      if (!*has_ended)
+        awaited(
+            "waiting for the client programs to answer a first request: each response is one "
+            "line on standard output, which the program must flush");
+    });
+  target.try_clients(loop, [has_ended, done](const Result<void>& tried) {
+    *has_ended = true;
+    done(tried);
+  });
+}
 
 void await_readiness(Readiness readiness) {
   const auto ready = std::make_shared<const Readiness>(std::move(readiness));

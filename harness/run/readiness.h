@@ -18,7 +18,12 @@ struct Readiness {
   NodeCluster* cluster = nullptr;  // null if the run starts no nodes
   std::function<bool()> abandoned;
   Callback<void> done;  // not called once it is abandoned
+  std::function<void(const std::string& what)> awaited = [](const std::string&) {};
 };
+
+// Target::try_clients, which says after a few seconds what it waits for.
+void try_clients_aloud(Loop& loop, Target& target, std::function<void(const std::string&)> awaited,
+                       const Callback<void>& done);
 
 // Starts the cluster's daemons, if there is one, and checks a leader, the clients and the members.
 void await_readiness(Readiness readiness);

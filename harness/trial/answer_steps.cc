@@ -5,12 +5,17 @@ namespace assay::trial {
 
 void Steps::absent_key() {
   const std::string name = "read of a missing key";
-  const Op read = ask_until_ok(client_, op_of(f::read, "try-absent"));
+  const char* unanswered = "check that the client sends its whole request, and reads no more than the response";
+  Op read = ask_until_ok(client_, op_of(f::read, "try-absent"), seconds(2));
+  if (read.type != OpType::kOk && !stopped()) {
+    say("the first read still gets " + words(read) + (read.type == OpType::kInfo ? std::string(": ") + unanswered : ""));
+    read = ask_until_ok(client_, op_of(f::read, "try-absent"));
+  }
   note_error(name, read);
   if (lied(name, asked(read, {}))) return give_up();
   if (read.type != OpType::kOk) {
     add(name, Grade::kWrong, "expected ok null, got " + words(read),
-        "report a missing key as ok with the value null");
+        read.type == OpType::kInfo ? unanswered : "report a missing key as ok with the value null");
     return give_up();
   }
   if (read.value.is_null()) return add(name, Grade::kFine, "ok null");

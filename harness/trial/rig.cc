@@ -6,6 +6,7 @@
 #include "checkers/history/claims.h"
 #include "checkers/history/watch_value.h"
 #include "harness/plan/workload_choice.h"
+#include "harness/run/readiness.h"
 #include "harness/run/set_up.h"
 
 namespace assay::trial {
@@ -76,7 +77,7 @@ bool Rig::set_up() {
   if (!has_come(ready, kBringUp + plan_.target->daemons()->ready_within(), "starting the store"))
     return false;
   const auto tried = late<void>();
-  plan_.target->try_clients(loop_, [tried](Result<void> done) { *tried = std::move(done); });
+  try_clients_aloud(loop_, *plan_.target, hooks().awaited, [tried](Result<void> done) { *tried = std::move(done); });
   return has_come(tried, kBringUp, "starting the clients");
 }
 

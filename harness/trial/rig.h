@@ -77,6 +77,7 @@ class Rig {
   // Moves on to the other nodes while the answer is "not-leader".
   Op ask(std::unique_ptr<Client>& client, const Op& op);
   // Until it is ok or the patience is at its end: a store may be electing.
+  void say(const std::string& line) { console_.note(line); }
   Op ask_until_ok(std::unique_ptr<Client>& client, const Op& op, Nanos patience = kPatience);
   // The first read that shows this value, else the last one.
   Op read_until(std::unique_ptr<Client>& client, const std::string& key, const Value& value,

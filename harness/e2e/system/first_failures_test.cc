@@ -61,6 +61,24 @@ TEST_F(FirstFailures, ASlowClientsMistakeIsNotTakenForATimeout) {
   expect_note("waiting for up to .*: the client program returned an ok read without a value");
 }
 
+TEST_F(FirstFailures, AClientThatDoesNotAnswerIsToldToFlush) {
+  replace("s.json", R"("status": "client",)", "");
+  replace("client.py", "import json", "import json, time; time.sleep(600)");
+  expect_note("waiting for the client programs .* must flush");
+}
+
+TEST_F(FirstFailures, ACommandInOneStringIsToldToBeSplit) {
+  replace("s.json", R"("start": [)", R"("start": ["python3 {bin}/store.py", )");
+  EXPECT_THAT(failure_of(), ContainsRegex("each word of a command is an element"));
+}
+
+TEST_F(FirstFailures, RequestsThatAllTimeOutAreNamedAtOnce) {
+  replace("s.json", R"("status": "client",)", "");
+  replace("store.py", "def do_POST(self) -> None:",
+          "def do_POST(self) -> None:\n        threading.Event().wait()");
+  expect_note("the first read still gets .*sends its whole request");
+}
+
 TEST_F(FirstFailures, AServerThatDetachesIsToldNotTo) {
   replace("store.py", "leader = ", "if os.fork():\n    sys.exit()\nleader = ");
   EXPECT_THAT(failure_of(), ContainsRegex("must keep the server in the foreground"));

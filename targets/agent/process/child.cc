@@ -132,12 +132,14 @@ Result<pid_t> spawn(const ChildSpec& spec) {
   Prepared child{spec};
   std::vector<std::string> env = merged_environment(spec.env);
   const bool has_program = !spec.body && !spec.execute;
+  const bool has_words = has_program && !spec.argv.empty() && spec.argv[0].find(' ') != std::string::npos;
+  const std::string hint = has_words ? " (each word of a command is an element of its array)" : "";
   if (has_program) {
     if (spec.argv.empty() || spec.argv[0].empty()) return environment_error("no program specified");
     const bool is_path = spec.argv[0].find('/') != std::string::npos;
     child.program = !spec.program.empty() ? spec.program : is_path ? spec.argv[0] : find_tool(spec.argv[0]);
     if (child.program.empty())
-      return environment_error("cannot run " + spec.argv[0] + ": not found in PATH");
+      return environment_error("cannot run " + spec.argv[0] + ": not found in PATH" + hint);
   }
   if (!spec.user.empty()) {
     auto account = find_account(spec.user);
@@ -169,7 +171,9 @@ Result<pid_t> spawn(const ChildSpec& spec) {
   if (n > 0) memcpy(&error, said, sizeof error);
   const std::string what =
       (has_program ? child.program : "child") + (spec.user.empty() ? "" : " as " + spec.user);
-  return system_error("cannot run " + what + (spec.cwd.empty() ? "" : " in " + spec.cwd), error);
+  Error failure = system_error("cannot run " + what + (spec.cwd.empty() ? "" : " in " + spec.cwd), error);
+  if (error == ENOENT) failure.message += hint;
+  return failure;
 }
 
 std::vector<std::string> merged_environment(const std::map<std::string, std::string>& added) {
