@@ -289,9 +289,8 @@ void cut_power_of_survivors(Steps& s, const NodeSet& victims) {
   });
 }
 
-void crash_after_disk_error(Steps& s) {
-  const NodeSet victims = s.pick(s.minority(), {});
-  // The failed sync is to cover whole pages, which no later append writes again.
+// No later append writes those again.
+void fail_sync_of_whole_pages(Steps& s, const NodeSet& victims) {
   const bool slows = s.means().can("disk-delay");
   if (slows) s.strike("disk-delay", victims);
   s.load(LoadLevel::kBurst);
@@ -300,6 +299,11 @@ void crash_after_disk_error(Steps& s) {
   if (slows) s.stop("disk-delay");
   s.load(LoadLevel::kNormal);
   s.await_writes(3);
+}
+
+void crash_after_disk_error(Steps& s) {
+  const NodeSet victims = s.pick(s.minority(), {});
+  fail_sync_of_whole_pages(s, victims);
   // Not always: a survivor that recovers from the cache is a test too.
   if (s.means().can("power-loss") && s.rng().chance(2, 3))
     s.then([victims](Steps& later) { cut_power_of_survivors(later, victims); });
@@ -308,6 +312,39 @@ void crash_after_disk_error(Steps& s) {
   s.stop(s.crash(victims));
   s.aim_reads(victims);
   s.await_serving(victims);
+}
+
+// An ignored error loses writes only if its node is their last holder among those who elect next.
+void lose_bare_quorum(Steps& s, int victim) {
+  const int leader = s.leader();
+  if (s.running({victim}).empty() || leader < 0 || leader == victim) return;
+  const NodeSet lagging = s.pick(s.minority(), {leader, victim});
+  s.isolate(lagging);
+  s.hold(s.tick() / 2);  // no write is owed, because the victim may refuse them
+  s.strike("power-loss", {victim});
+  s.isolate(s.all_but(plus(lagging, {victim})));
+  s.add(step::Stop{"power-loss", false});
+  s.stop("disk-error");
+  s.aim_reads(plus(lagging, {victim}));
+  s.add(step::Await{.condition = step::Condition::kWrites, .optional = true});
+}
+
+// A failed sync of short values leaves a hole only if it has the last write to a page.
+void fail_further_syncs(Steps& s, const NodeSet& victim, int count) {
+  if (count == 0 || s.running(victim).empty()) return;
+  s.strike("disk-error", victim);
+  s.add(step::Then{[=](Steps& next) { fail_further_syncs(next, victim, count - 1); }, true});
+}
+
+void failed_sync_in_quorum(Steps& s) {
+  constexpr int kFurtherSyncs = 40;
+  const NodeSet victim = s.pick(1, {s.leader()});
+  fail_sync_of_whole_pages(s, victim);
+  s.hold(s.tick() / 4);  // a store that takes the error seriously has stopped by then
+  s.load(LoadLevel::kBurst);
+  s.then([victim](Steps& later) { fail_further_syncs(later, victim, kFurtherSyncs); });
+  s.load(LoadLevel::kNormal);
+  s.then([victim](Steps& later) { lose_bare_quorum(later, victim.front()); });
 }
 
 void restarted_node_read(Steps& s) {
@@ -545,6 +582,8 @@ Need look_up(SequenceNeeds need, const SequenceMeans& means) {
       return {!means.custom.empty(), "a custom fault"};
     case SequenceNeeds::kCompaction:
       return {means.compacts, "a workload that compacts"};
+    case SequenceNeeds::kPowerLoss:
+      return {means.can("power-loss"), "power-loss"};
     case SequenceNeeds::kSafeRetries:
       return {means.safe_retries, "the claim safe_retries"};
     case SequenceNeeds::kProbes:
@@ -693,6 +732,13 @@ const std::vector<FaultSequence>& all_sequences() {
        "a leader is briefly without followers, and then receives the retries of changes",
        {kSafeRetries, kLeader, kPause},
        unanswered_proposals},
+      {"failed-sync-in-quorum",
+       "a follower outlives failed syncs, acknowledges writes that another misses, and loses "
+       "power "
+       "(runs only if named)",
+       {kLeader, kPartition, kDiskError, kPowerLoss},
+       failed_sync_in_quorum,
+       true},
   };
   return sequences;
 }

@@ -24,6 +24,7 @@ enum class SequenceNeeds : uint8_t {
   kCompaction,
   kProbes,
   kSafeRetries,
+  kPowerLoss,
 };
 
 struct FaultSequence {

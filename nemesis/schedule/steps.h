@@ -79,6 +79,7 @@ struct Spare {
 // Steps that depend on what is observed by then.
 struct Then {
   std::function<void(Steps&)> write;
+  bool unless_missed = false;  // not once a fault of the episode has had no effect
 };
 
 }  // namespace step
