@@ -33,18 +33,6 @@ uintmax_t bytes_below(const fs::path& folder) {
   return bytes;
 }
 
-// The nodes' data are for finding out what went wrong.
-void keep_or_remove_data(const Plan& plan, const RunFolder& folder, bool wanted, Console& console) {
-  const bool keep = wanted || plan.spec.keep_data;
-  if (keep && (plan.spec.keep_data || bytes_below(folder.file("nodes")) <= kDataBytesMax)) return;
-  if (keep)
-    console.note("the nodes' data folders are too large and are not kept (--keep-data keeps them)");
-  for (const NodeInfo& node : plan.layout.nodes) {
-    std::error_code ignored;
-    for (const char* name : {"data", kBackupsFolder}) fs::remove_all(fs::path(folder.node_path(node.name)) / name, ignored);
-  }
-}
-
 IndexLine index_line(const Plan& plan, const RunFolder& folder, const Recorded& recorded,
                      const RunInfo& info, const Verdict& verdict, std::string word) {
   IndexLine line;
@@ -80,6 +68,17 @@ void tell_github(const Report& report) {
 
 }  // namespace
 
+void keep_or_remove_data(const Plan& plan, const RunFolder& folder, bool wanted, Console& console) {
+  const bool keep = wanted || plan.spec.keep_data;
+  if (keep && (plan.spec.keep_data || bytes_below(folder.file("nodes")) <= kDataBytesMax)) return;
+  if (keep)
+    console.note("the nodes' data folders are too large and are not kept (--keep-data keeps them)");
+  for (const NodeInfo& node : plan.layout.nodes) {
+    std::error_code ignored;
+    for (const char* name : {"data", kBackupsFolder}) fs::remove_all(fs::path(folder.node_path(node.name)) / name, ignored);
+  }
+}
+
 Verdict undecided(std::string reason) {
   Verdict verdict;
   verdict.name = "run";
@@ -106,7 +105,7 @@ Verdict proven_despite_failure(const Judged& judged, const Recorded& recorded) {
 }
 
 ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& recorded,
-                  Judged judged, RunInfo info, Console& console) {
+                  Judged judged, RunInfo info, Console& console, const Value::Object& more, std::string* json) {
   static const History kNothing;
   const History& history = judged.checked ? judged.checked->history : kNothing;
   const Verdict verdict = with_new_failure_first(judged.verdict, info);
@@ -139,7 +138,7 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
     if (const std::string diagram = report::space_time_diagram(report); !diagram.empty())
       must(folder.write(kSpaceTimeFile, diagram));
   }
-  keep_or_remove_data(plan, folder, code != kExitValid || verdict.word() != Word::kValid, console);
+  if (json == nullptr) keep_or_remove_data(plan, folder, code != kExitValid || verdict.word() != Word::kValid, console);
   must(append_index(plan.spec.out,
                     index_line(plan, folder, recorded, info, verdict,
                                std::string(code == kExitUnexpected ? to_string(verdict.word())
@@ -170,7 +169,8 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
   if (!mismatch.empty()) console.say(mismatch);
   for (const std::string& line : requirement_lines(report.requirements)) console.say(line);
   code = with_requirements(code, all_met(report.requirements));
-  if (console.json()) std::fputs(json_report(report).c_str(), stdout);
+  if (json != nullptr) *json = json_report(report, more);
+  if (console.json() && json == nullptr) std::fputs(json_report(report, more).c_str(), stdout);
   tell_github(report);
   std::fflush(stdout);
   bool disk_full_told = reports_full_disk(judged.failure);

@@ -28,8 +28,13 @@ Verdict undecided(std::string reason);
 Verdict proven_despite_failure(const Judged& judged, const Recorded& recorded);
 
 // Writes verdict.json, then the renderings and the index, prints the result, and gives the exit
-// code. What cannot be written is said, and makes the run 255.
+// code. What cannot be written is said, and makes the run 255. `more` is added to the JSON. With
+// `json`, that goes there instead of to standard output, and the nodes' data stay.
 ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& recorded,
-                  Judged judged, RunInfo info, Console& console);
+                  Judged judged, RunInfo info, Console& console, const Value::Object& more = {},
+                  std::string* json = nullptr);
+
+// The nodes' data are for finding out what went wrong.
+void keep_or_remove_data(const Plan& plan, const RunFolder& folder, bool wanted, Console& console);
 
 }  // namespace assay

@@ -24,6 +24,7 @@ void Console::log_to(const std::string& path) {
 void Console::say(std::string_view text) { say(text, text); }
 
 void Console::say(std::string_view brief, std::string_view full) {
+  if (options_.verbosity == kSilent) return;
   clear_progress();
   std::FILE* out = options_.json ? stderr : stdout;
   std::fprintf(out, "%s\n", report::log_safe(verbose() ? full : brief).c_str());
@@ -40,6 +41,7 @@ void Console::note(std::string_view line) {
 }
 
 void Console::error(std::string_view line) {
+  if (options_.verbosity == kSilent) return;
   clear_progress();
   std::fprintf(stderr, "assay: %s\n", report::log_safe(line).c_str());
   log(line);

@@ -10,6 +10,8 @@
 
 namespace assay {
 
+inline constexpr int kSilent = -2;  // a verbosity: nothing at all
+
 struct ConsoleOptions {
   bool json = false;  // standard output is for one JSON object: say() goes to standard error
   int verbosity = 0;  // -1: only say() and error(); 0: note(); 1: detail() as well

@@ -1,7 +1,9 @@
 #include "harness/pipeline.h"
 
+#include <algorithm>
 #include <ctime>
 
+#include "harness/beside_runs.h"
 #include "harness/checking.h"
 #include "harness/conclude.h"
 #include "harness/plan/describe.h"
@@ -45,6 +47,14 @@ Judged judge(const Plan& plan, const RunFolder& folder, const Recorded& recorded
   return judged;
 }
 
+Result<void> try_drawing(const Plan& plan) {
+  if (Rng rng(plan.seed); plan.own_workload)
+    if (auto drawn = plan.own_workload->design().draw({{}, 1, rng}); !drawn) return drawn.error();
+  for (const Plan& other : plan.beside)
+    if (auto drawn = try_drawing(other); !drawn) return drawn;
+  return {};
+}
+
 ExitCode failed(const Error& error, Console& console) {
   console.error(error.message);
   return exit_code(error);
@@ -55,6 +65,9 @@ ExitCode failed(const Error& error, Console& console) {
 ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& console,
                       const KnownFailures& known, const std::string& test_case) {
   const std::time_t now = std::time(nullptr);
+  // First, so that `latest` points to the first workload's folder.
+  auto beside = BesideRuns::create(plan, test_case, now);
+  if (!beside) return failed(beside.error(), console);
   auto folder = RunFolder::create(
       plan.spec.out,
       {std::string(plan.target->name()), plan.spec.workload, plan.spec.soak ? "soak" : plan.faults_name(), plan.seed, test_case}, now);
@@ -65,6 +78,7 @@ ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& cons
   info.known_failures = known;
   if (auto written = folder->write_spec(spec_file(info)); !written)
     return failed(written.error(), console);
+  if (auto written = beside->write_specs(plan, info); !written) return failed(written.error(), console);
   console.note("seed " + std::to_string(plan.seed) + ", run folder " + folder->path());
 
   if (plan.starts_nodes && plan.in_private_net()) {
@@ -73,25 +87,28 @@ ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& cons
   }
 
   // A workload program that cannot draw should cost no cluster.
-  if (Rng rng(plan.seed); plan.own_workload)
-    if (auto drawn = plan.own_workload->design().draw({{}, 1, rng}); !drawn) return failed(drawn.error(), console);
+  if (auto drawn = try_drawing(plan); !drawn) return failed(drawn.error(), console);
 
   SpaceReserve for_verdict(folder->path(), 512 << 10);  // in case the disk fills during the run
-  LiveRun live(plan, *folder, console, {known, test_case});
+  LiveRun live(plan, *folder, console, {known, test_case}, beside->folders());
   Recorded recorded = live.record();
 
   ExitCode code = kExitHarness;
   bool is_valid = false;
   const auto finish = [&](const std::atomic<bool>* interrupted) {
     for_verdict.release();
-    if (plan.spec.compress && !recorded.failure && !recorded.interrupted) {
-      if (auto compressed = folder->compress_history(); !compressed)
-        console.note("warning: the history stays uncompressed: " + compressed.error().message);
+    std::vector<EndedWorkload> all = beside->with({&plan, &*folder, recorded, info});
+    for (EndedWorkload& one : all) {
+      if (plan.spec.compress && !recorded.failure && !recorded.interrupted) {
+        if (auto compressed = one.folder->compress_history(); !compressed)
+          console.note("warning: the history stays uncompressed: " + compressed.error().message);
+      }
+      one.judged = judge(*one.plan, *one.folder, one.recorded, interrupted);
     }
-    Judged judged = judge(plan, *folder, recorded, interrupted);
     if (interrupted && *interrupted) recorded.interrupted = true;
-    is_valid = judged.verdict.word() == Word::kValid;
-    code = conclude(plan, *folder, recorded, std::move(judged), info, console);
+    for (EndedWorkload& one : all) one.recorded.interrupted = recorded.interrupted;
+    is_valid = std::ranges::all_of(all, [](const EndedWorkload& one) { return one.judged.verdict.word() == Word::kValid; });
+    code = conclude_all(std::move(all), console);
   };
   if (live.is_left_running() && !recorded.failure) {  // its loop hears the signals
     const auto held = live.hold([&] { finish(nullptr); });

@@ -41,6 +41,7 @@ void print_run_plan(const Plan& plan, Console& console) {
       {spec.workload, counted(plan.concurrency, "client", "clients"),
        spec.rate > 0 ? fmt::format("{} operations per second", spec.rate) : "no rate limit",
        "for " + format_duration(spec.time_limit)});
+  put("beside it", spec.beside);
   for (const PlannedFault& fault : plan.faults)
     faults.push_back(fmt::format("{}{}{}", fault.nemesis->kind(), fault.shapes.empty() ? "" : ":",
                                  fmt::join(fault.shapes, ":")));

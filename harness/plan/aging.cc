@@ -97,6 +97,9 @@ Result<Plan> plan_restored_segment(const Plan& run, int number, Nanos now) {
   TestSpec& spec = plan.spec;
   spec.time_limit = milliseconds(500);
   spec.nemesis.emplace();
+  plan.beside.clear();
+  spec.beside.clear();
+  spec.alone.clear();
   spec.episodes.clear();
   spec.require.clear();
   spec.script = {};

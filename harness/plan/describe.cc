@@ -101,7 +101,6 @@ RunInfo describe(const Plan& plan, const RunFolder& folder, const std::string& c
                  std::time_t now) {
   const Machine machine = this_machine();
   RunInfo info;
-  info.spec = spec_to_value(plan.spec);
   info.command = command_line;
   info.assay_version = ASSAY_VERSION;
   info.started = utc_time(now);
@@ -115,14 +114,19 @@ RunInfo describe(const Plan& plan, const RunFolder& folder, const std::string& c
   info.host = Value::object({{Symbol("name"), Value(machine.name)},
                              {Symbol("kernel"), Value(machine.kernel)},
                              {Symbol("cores"), Value(machine.cores)}});
+  info.seed = plan.seed;
+  describe_workload(plan, folder, info);
+  return info;
+}
+
+void describe_workload(const Plan& plan, const RunFolder& folder, RunInfo& info) {
+  info.spec = spec_to_value(plan.spec);
   info.not_claimed = plan.not_claimed;
   info.not_tested = plan.not_tested;
   if (auto sizes = untested_value_sizes(plan)) info.not_tested.push_back(std::move(*sizes));
   info.replaced_defaults = replaced_defaults(plan);
-  info.seed = plan.seed;
   info.folder = folder.path();
   info.rerun = "assay rerun " + shell_word(folder.path());
-  return info;
 }
 
 Value spec_file(const RunInfo& info) {

@@ -28,4 +28,7 @@ std::string describe_host();
 std::string own_folder();
 std::string own_program();
 
+// The members in which the workloads of one run differ.
+void describe_workload(const Plan& plan, const RunFolder& folder, RunInfo& info);
+
 }  // namespace assay

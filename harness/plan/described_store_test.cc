@@ -15,7 +15,7 @@ namespace {
 
 // Each test case with its workload, faults, token type and checkers.
 std::vector<std::string> planned_cases(const std::string& target) {
-  CertifyRequest request{.target = target};
+  CertifyRequest request{.target = target, .no_pack = true};
   request.profile = *load_profile("quick");
   const auto suite = make_suite(request, 0);
   if (!suite) return {target + ": " + suite.error().message};

@@ -126,6 +126,7 @@ std::vector<std::string> kinds_in_pair(const std::string& entry) {
 }
 
 void keep_possible_episodes(TestSpec& spec) {
+  std::erase_if(spec.alone, [&](const std::string& kind) { return !has_fault(spec, kind); });
   std::erase_if(spec.episodes, [&](const std::string& entry) {
     return !std::ranges::all_of(kinds_in_pair(entry),
                                 [&](const std::string& kind) { return has_fault(spec, kind); });
@@ -133,6 +134,11 @@ void keep_possible_episodes(TestSpec& spec) {
 }
 
 Result<EpisodePlan> plan_episodes(Plan& plan) {
+  for (const std::string& kind : plan.spec.alone)
+    if (kind == kAnyFault || !has_fault(plan.spec, kind))
+      return input_error(
+          fmt::format("--alone: expected none, or faults of --nemesis ({}), found {:.80?}",
+                      spec_to_value(plan.spec).text_or("nemesis", ""), kind));
   if (plan.spec.episodes.empty() && !has_scripted_episodes(plan.spec)) return EpisodePlan();
   EpisodePlan episodes{.covered = plan.spec.covered};
   for (const PlannedFault& fault : plan.faults)
@@ -145,9 +151,13 @@ Result<EpisodePlan> plan_episodes(Plan& plan) {
   for (const std::string& entry : plan.spec.episodes)
     if (auto added = add_pairs(plan, entry, episodes); !added) return added.error();
   // A fault that meets none is tested alone.
-  for (size_t i = 0; i < episodes.faults.size(); ++i)
-    episodes.faults[i].only_meets &= std::ranges::any_of(
+  for (size_t i = 0; i < episodes.faults.size(); ++i) {
+    EpisodeFault& fault = episodes.faults[i];
+    if (!plan.spec.alone.empty())
+      fault.only_meets = std::ranges::count(plan.spec.alone, fault.kind()) == 0;
+    fault.only_meets &= std::ranges::any_of(
         episodes.pairs, [&](const FaultPair& pair) { return pair.first == i || pair.second == i; });
+  }
   return episodes;
 }
 

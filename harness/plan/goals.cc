@@ -66,7 +66,8 @@ bool must_hit_leader(const Plan& plan, const Nemesis& nemesis) {
   const auto is_it = [&](FaultEffect effect) { return &standard_nemesis(effect) == &nemesis; };
   return (std::ranges::any_of(kRequiredFaults, is_it) || is_it(FaultEffect::kRestart)) &&
          plan.pacing->means.can(nemesis.kind()) &&
-         (!plan.spec.sequences || plan.spec.sequences->empty());
+         (!plan.spec.sequences || plan.spec.sequences->empty() ||
+          std::ranges::count(plan.spec.alone, nemesis.kind()) > 0);
 }
 
 }  // namespace

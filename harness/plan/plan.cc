@@ -10,6 +10,7 @@
 #include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/aging.h"
+#include "harness/plan/beside.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/deadline.h"
 #include "harness/plan/faults.h"
@@ -288,6 +289,7 @@ Result<Plan> make_plan(const TestSpec& spec, const TargetInfo* loaded) {
   // A soak's segments have probes even if the whole has none.
   plan.all_clients = plan.clients() + (plan.fill_clients_per_node() + (spec.soak ? 1 : 0)) * plan.client_node_count();
   note_limits(plan);
+  if (auto planned = plan_beside(plan, loaded); !planned) return planned.error();
   return plan;
 }
 

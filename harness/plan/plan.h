@@ -96,6 +96,7 @@ struct Plan : ClusterPlan {
   std::optional<StockCalls> stock_calls;      // if that is a stock workload
   std::shared_ptr<WorkloadRun> load;          // of this segment
   std::vector<PlannedFault> faults;
+  std::vector<Plan> beside;  // further workloads under these faults, each with a history of its own
   SegmentKind kind = SegmentKind::kLast;
   int64_t segment = 0;     // of a soak, from 1
   std::string key_prefix;  // so that the history of a later segment begins with an empty store

@@ -44,6 +44,9 @@ Result<TargetInfo::Settings> settings_of(const TestSpec& spec, const TargetInfo&
   for (const auto& [set, value] : spec.set) {
     const std::string& path = set;                        // clang captures no structured binding
     if (path.starts_with(spec.workload + ".")) continue;  // workload_settings_of
+    if (!path.starts_with(prefix) &&
+        std::ranges::count(spec.beside, path.substr(0, path.find('.'))) > 0)
+      continue;
     if (!path.starts_with(prefix) && find_nemesis(path.substr(0, path.find('.'))) != nullptr)
       continue;  // fault_settings_of
     if (spec.backend == BackendKind::kSim && path.starts_with(sim::kSettingPrefix)) continue;

@@ -22,6 +22,12 @@ LiveCluster::LiveCluster(ClusterPlan& plan, std::shared_ptr<ValueSizes> sizes,
       console_(console),
       events_(std::move(events)) {}
 
+Result<void> LiveCluster::open_beside(const std::string& path, const Value& header) {
+  FurtherHistory& history = *beside_.emplace_back(std::make_unique<FurtherHistory>(*this));
+  recorder_.share_with(history.recorder);
+  return history.writer.open(path, header);
+}
+
 void LiveCluster::start(const Callback<void>& done) {
   if (plan_.in_process) {
     observe({});
@@ -55,8 +61,8 @@ void LiveCluster::observe(const Layout& layout) {
 void LiveCluster::start_daemons(Callback<void> done) {
   observer_->forget();
   observer_->start(kStatusInterval);
-  await_readiness(
-      {loop_, plan_, folder_, *observer_, nodes_.get(), events_.is_abandoned, std::move(done)});
+  await_readiness({loop_, plan_, folder_, *observer_, nodes_.get(), events_.is_abandoned,
+                   std::move(done), [this](const std::string& what) { console_.note(what); }});
 }
 
 void LiveCluster::begin_history(Nanos origin) {
@@ -92,7 +98,12 @@ void LiveCluster::close(Hurry hurry, const std::function<void()>& done) {
 Result<void> LiveCluster::close_history() {
   recorder_.close();
   if (logs_) logs_->flush();
-  return writer_.close();
+  Result<void> closed = writer_.close();
+  for (const auto& history : beside_) {
+    history->recorder.close();
+    if (auto also = history->writer.close(); closed) closed = also;
+  }
+  return closed;
 }
 
 void LiveCluster::note_sources() {

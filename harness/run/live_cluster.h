@@ -27,6 +27,8 @@ class LiveCluster {
               Console& console, Events events);
   ~LiveCluster() { plan_.target->end(); }
 
+  // Before the start: the history of a further workload.
+  Result<void> open_beside(const std::string& path, const Value& header);
   void start(const Callback<void>& done);   // until it works
   void start_daemons(Callback<void> done);  // again, after a restore
   void begin_history(Nanos origin);         // the writer has a new file
@@ -41,6 +43,7 @@ class LiveCluster {
   Loop& loop() const { return loop_; }
   HistoryWriter& writer() { return writer_; }
   Recorder& recorder() { return recorder_; }
+  Recorder& recorder_beside(size_t index) { return beside_[index]->recorder; }
   Monitors& monitors() const { return *monitors_; }
   Observer* observer() const { return observer_.get(); }  // null before the start
   NodeCluster* nodes() const { return nodes_.get(); }     // null also if the run starts none
@@ -51,6 +54,14 @@ class LiveCluster {
   const std::set<int>& closed_nodes() const { return closed_nodes_; }
 
  private:
+  struct FurtherHistory {
+    explicit FurtherHistory(const LiveCluster& cluster)
+        : recorder(cluster.loop_, writer, cluster.events_.failed, cluster.backend_->flush_delay()) {
+    }
+    HistoryWriter writer;
+    Recorder recorder;
+  };
+
   void observe(const Layout& layout);
   NodeClusterOptions::Hooks hooks();
   void note_connection(int node, ConnectionChange change);
@@ -66,6 +77,7 @@ class LiveCluster {
                                                 ? sim_backend(plan_, folder_)
                                                 : process_backend(plan_, folder_, console_);
   Loop& loop_ = backend_->loop();
+  std::vector<std::unique_ptr<FurtherHistory>> beside_;
   HistoryWriter writer_;
   Recorder recorder_{loop_, writer_, events_.failed, backend_->flush_delay()};
   std::unique_ptr<Observer> observer_;

@@ -34,7 +34,7 @@ class LiveRun::Impl {
   explicit Impl(const LiveRun& run) : run_(run) {}
 
   Recorded record() {
-    if (auto opened = soak_ ? plan_next_segment() : cluster_.writer().open(folder_.history_path(), plan_.header()); !opened) {
+    if (auto opened = soak_ ? plan_next_segment() : open_histories(); !opened) {
       recorded_.failure = opened.error();
       return recorded_;
     }
@@ -76,6 +76,13 @@ class LiveRun::Impl {
 
   // --- The way of a run that nothing disturbs
 
+  Result<void> open_histories() {
+    Result<void> opened = cluster_.writer().open(folder_.history_path(), plan_.header());
+    for (size_t i = 0; opened && i < plan_.beside.size(); ++i)
+      opened = cluster_.open_beside(run_.beside_.at(i).history_path(), plan_.beside[i].header());
+    return opened;
+  }
+
   void begin() {
     if (is_aborted()) return;
     show_progress();
@@ -93,6 +100,8 @@ class LiveRun::Impl {
   void take_counts() {
     if (!segment_ || segment_->plan().kind == SegmentKind::kRestored) return;
     recorded_.counts = segment_->counts();
+    recorded_.counts_beside.clear();
+    for (size_t i = 0; i < plan_.beside.size(); ++i) recorded_.counts_beside.push_back(segment_->counts(i + 1));
     recorded_.proof = segment_->proof();
   }
 
@@ -302,9 +311,10 @@ class LiveRun::Impl {
   const std::shared_ptr<bool> hurry_ = std::make_shared<bool>(false);
 };
 
-LiveRun::LiveRun(Plan& plan, const RunFolder& folder, Console& console, Tolerance tolerance)
+LiveRun::LiveRun(Plan& plan, const RunFolder& folder, Console& console, Tolerance tolerance, std::vector<RunFolder> beside)
     : plan_(plan),
       folder_(folder),
+      beside_(std::move(beside)),
       console_(console),
       tolerance_(std::move(tolerance)),
       soak_(plan.spec.soak ? std::make_unique<Soak>(plan, folder, tolerance_, console) : nullptr),

@@ -18,6 +18,7 @@ namespace assay {
 
 struct Recorded {
   RunnerCounts counts;
+  std::vector<RunnerCounts> counts_beside;  // as Plan::beside, once a segment has begun
   bool interrupted = false;  // SIGINT or SIGTERM
   bool impatient = false;    // a second one: the user wants no report
   bool past_deadline = false;
@@ -32,7 +33,9 @@ class Soak;
 class LiveRun {
  public:
   // The references must outlive the run. Afterwards the plan is that of its last cluster.
-  LiveRun(Plan& plan, const RunFolder& folder, Console& console, Tolerance tolerance = {});
+  // `beside` has a folder for each of Plan::beside.
+  LiveRun(Plan& plan, const RunFolder& folder, Console& console, Tolerance tolerance = {},
+          std::vector<RunFolder> beside = {});
   ~LiveRun();
 
   // The whole run, up to the end of its history. Blocks. Afterwards everything is stopped and
@@ -51,6 +54,7 @@ class LiveRun {
 
   Plan& plan_;
   const RunFolder& folder_;
+  const std::vector<RunFolder> beside_;
   Console& console_;
   const Tolerance tolerance_;
   const std::unique_ptr<Soak> soak_;  // null in a plain run

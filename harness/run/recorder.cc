@@ -2,7 +2,17 @@
 
 #include <utility>
 
+#include "checkers/history/fill_records.h"
+
 namespace assay {
+namespace {
+
+bool is_of_fill(const Op& line) {
+  const std::string_view kind = line.f.text();
+  return kind == kFillLine || kind == kCopyLine || kind == kFillErrorLine;
+}
+
+}  // namespace
 
 Recorder::Recorder(Loop& loop, HistoryWriter& writer, std::function<void(Error)> on_error,
                    Nanos flush_delay)
@@ -41,6 +51,11 @@ void Recorder::write(Op& line, Nanos time) {
   if (follow_) follow_(line);
   line.time = to_.last;  // the caller keeps to the loop's clock
   line.scheduled = scheduled;
+  if (!line.process.is_client() && !to_.sharers.empty() && !is_of_fill(line))
+    for (Recorder* other : to_.sharers) {
+      Op copy = line;
+      other->write(copy, time);
+    }
   if (tap_) tap_(line);
 }
 

@@ -35,6 +35,9 @@ class Recorder {
   void tap(std::function<void(const Op&)> fn) { tap_ = std::move(fn); }  // a second follower
   // Calls fn with every line, as it is recorded. fn must not record.
   void follow(std::function<void(const Op&)> fn) { follow_ = std::move(fn); }
+  // The other history gets the faults and observations of this one too, but not those of the fill.
+  // The other recorder must outlive the lines.
+  void share_with(Recorder& other) { to_.sharers.push_back(&other); }
   void flush();
   void close() { closed_ = true; }  // later lines are ignored
   int64_t lines() const { return to_.next_index; }
@@ -45,6 +48,7 @@ class Recorder {
     int64_t next_index = 0;
     Nanos last = {};
     std::optional<std::vector<Op>> held = {};
+    std::vector<Recorder*> sharers = {};
   };
 
   void write(Op& line, Nanos time);

@@ -4,10 +4,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/recovery.h"
-#include "harness/plan/workload_choice.h"
-#include "harness/run/story.h"
 #include "results/performance.h"
-#include "targets/adapters/exec/running_cluster.h"
 
 namespace assay {
 namespace {
@@ -24,6 +21,7 @@ std::span<const Segment::Stage> Segment::stages() {
       {"filling the store", nullptr, &Fill::grow},
       {"load and faults", &Segment::play,
        nullptr},  // and heal, recovery, final reads, the audit's writes
+      {"asking through a new client program", &Segment::repeat_failed_reads, nullptr},
       {"reading the fill back", nullptr, &Fill::sweep},
       {"auditing the fill's operations", nullptr, &Fill::audit},
       {"waiting for nodes that restart", &Segment::await_restarts, nullptr},
@@ -44,6 +42,11 @@ Segment::Segment(LiveCluster& cluster, const Plan& plan, std::string history,
       console_(console),
       gap_max_(recovery_times(plan).gap_max) {}
 
+Segment::~Segment() {
+  cluster_.recorder().tap({});
+  clients_.set_fill_stage(false);
+}
+
 void Segment::run(std::function<void()> done) {
   done_ = std::move(done);
   if (cluster_.nodes() != nullptr) cluster_.nodes()->resume_faults();
@@ -62,6 +65,7 @@ void Segment::next_stage() {
     stage_ = static_cast<int>(stages().size()) - 1;
   if (++stage_ == std::ssize(stages())) return done_();
   const Stage& stage = stages()[stage_];
+  clients_.set_fill_stage(stage.of_fill != nullptr);
   if (stage.run != nullptr) return (this->*stage.run)();
   if (cluster_.fill() == nullptr) return next_stage();
   (cluster_.fill()->*stage.of_fill)([this] { next_stage(); });
@@ -76,7 +80,7 @@ Nanos Segment::origin() const {
 
 void Segment::cut_short() {
   is_cut_short_ = true;
-  if (runner_) runner_->stop();
+  for (const auto& runner : runners_) runner->stop();
 }
 
 bool Segment::has_failed() const {
@@ -102,37 +106,67 @@ std::string Segment::activity() const {
 
 void Segment::play() {
   load_due_end_ = loop_.now() + plan_.spec.time_limit;
-  const auto is_over = [this] { return load_is_over(); };
-  lanes_ =
-      std::make_unique<FaultLanes>(loop_, plan_, cluster_.nodes(), observer_, console_, is_over);
-  if (ClientPrograms* programs = plan_.target->client_programs())
-    second_opinion_ =
-        std::make_unique<SecondOpinion>(loop_, *programs, cluster_.recorder(), gap_max_);
-  runner_ = std::make_unique<Runner>(
-      loop_, cluster_.recorder(),
-      RunnerOptions{
-          .clients = plan_.clients(), .lanes = lanes_->size(), .op_timeout = plan_.spec.op_timeout},
-      ports());
-  const StoryParts parts{
-      .workload = *plan_.load,
-      .faults = lanes_->faults(),
-      .cluster = cluster_.nodes(),
-      .observer = &observer_,
-      .on_phase = [this](std::string_view phase) { enter(phase); },
-      .load_is_over = is_over,
-      .is_blocked = [this] { return is_blocked_; },
-      .doubts_client = [this] { return second_opinion_ && second_opinion_->is_deciding(); },
-      .before_final_reads =
-          [fill = cluster_.fill()](const std::function<void()>& done) {
-            fill != nullptr ? fill->await_hot_keys(done) : done();
-          },
-      .on_warm =
-          [this] {
-            load_due_end_ = loop_.now() + plan_.spec.time_limit;
-            cluster_.recorder().observe(Symbol(kWarmLine), Value::object({}));
-          },
-      .origin = origin()};
-  runner_->run(run_story(plan_, parts), [this] { next_stage(); });
+  lanes_ = std::make_unique<FaultLanes>(loop_, plan_, cluster_.nodes(), observer_, console_,
+                                        [this] { return load_is_over(); });
+  while (runners_.size() <= plan_.beside.size()) runners_.push_back(make_runner(runners_.size()));
+  run_workloads([this](size_t place) { return run_story(plan_at(place), story_parts(place)); });
+}
+
+std::unique_ptr<Runner> Segment::make_runner(size_t place) {
+  Runner::Ports ports = clients_.ports(place);
+  ports.nemesis = [this](Worker lane, const Op& op, auto done) {
+    clients_.note_fault();
+    lanes_->invoke(lane - plan_.clients(), op, std::move(done));
+  };
+  return std::make_unique<Runner>(
+      loop_, place == 0 ? cluster_.recorder() : cluster_.recorder_beside(place - 1),
+      RunnerOptions{.clients = plan_at(place).clients(),
+                    .lanes = place == 0 ? lanes_->size() : 0,
+                    .op_timeout = plan_.spec.op_timeout},
+      std::move(ports));
+}
+
+StoryParts Segment::story_parts(size_t place) {
+  StoryParts parts{.workload = *plan_at(place).load,
+                   .cluster = cluster_.nodes(),
+                   .observer = &observer_,
+                   .on_phase = [](std::string_view) {},
+                   .load_is_over = [this] { return load_is_over(); },
+                   .is_blocked = [this] { return is_blocked_; },
+                   .doubts_client = [this] { return clients_.is_in_doubt(); },
+                   .origin = origin(),
+                   .company = plan_.beside.empty() ? nullptr : &company_,
+                   .place = place};
+  if (place > 0) return parts;
+  parts.faults = lanes_->faults();
+  parts.on_phase = [this](std::string_view phase) { enter(phase); };
+  parts.before_final_reads = [fill = cluster_.fill()](const std::function<void()>& done) {
+    fill != nullptr ? fill->await_hot_keys(done) : done();
+  };
+  parts.on_warm = [this] {
+    load_due_end_ = loop_.now() + plan_.spec.time_limit;
+    cluster_.recorder().observe(Symbol(kWarmLine), Value::object({}));
+  };
+  parts.on_load_end = [this] {
+    company_.end_load();
+    ask_again();
+  };
+  return parts;
+}
+
+void Segment::run_workloads(const std::function<Gen(size_t place)>& generator) {
+  const auto left = std::make_shared<size_t>(runners_.size());
+  const auto ended = [this, left] {
+    if (--*left == 0) next_stage();
+  };
+  for (size_t place = 0; place < runners_.size(); ++place) {
+    Gen gen = generator(place);
+    gen ? runners_[place]->run(std::move(gen), ended) : ended();
+  }
+}
+
+void Segment::ask_again() {
+  for (const auto& runner : runners_) runner->ask_again();
 }
 
 // Faults that a run still owes extend its load. With a node that has crashed and stays down, the
@@ -161,7 +195,8 @@ void Segment::enter(std::string_view phase) {
 
 // The load ends here, as if its time were over.
 void Segment::proven(const ProvenAnomaly& proof) {
-  if (!plan_.spec.fail_fast || !runner_ || part_ != StoryPart::kLoad || is_cut_short_ || proof_)
+  if (!plan_.spec.fail_fast || !has_begun_load() || part_ != StoryPart::kLoad || is_cut_short_ ||
+      proof_)
     return;
   proof_ = proof;
   observer_.note_proof(proof);
@@ -169,14 +204,35 @@ void Segment::proven(const ProvenAnomaly& proof) {
   console_.note("fail-fast: the violation" + (key.empty() ? "" : " on " + key) + " at " +
                 format_point(proof.time) + " is proven (" + proof.checker +
                 "): stopping the workload at " + format_point(loop_.now()));
-  runner_->ask_again();
+  ask_again();
 }
 
 void Segment::see(const Op& line) {
   if (cluster_.fill() != nullptr) cluster_.fill()->see(line);
-  if (!line.process.is_client() || line.type == OpType::kInvoke) return;
+  if (!line.process.is_client()) return;
+  if (line.type == OpType::kInvoke) {
+    // Probes go on while the load rests.
+    if (plan_.beside.empty() || line.process.id % plan_.clients() >= plan_.concurrency) return;
+    company_.note_request();
+    for (size_t place = 1; place < runners_.size(); ++place) runners_[place]->ask_again();
+    return;
+  }
   streaks_.add(line);
-  if (line.type != OpType::kOk) ask_whether_blocked();
+  if (line.type == OpType::kOk) return;
+  explain_first_failures(line);
+  ask_whether_blocked();
+}
+
+// A store that never works is more likely a mistake in its description than an outage.
+void Segment::explain_first_failures(const Op& completion) {
+  if (counts().ok > 0 || streaks_.longest() < seconds(2) || !plan_.target->is_described() ||
+      !plan_.key_prefix.empty() || std::exchange(has_explained_, true))
+    return;
+  const OpError error = completion.error.value_or(OpError{});
+  console_.note(
+      fmt::format("no request has succeeded yet; a {} through {} got {}: {:.200} (`assay try` "
+                  "tests the client step by step)",
+                  completion.f.text(), completion.node.text(), error.cls.text(), error.text));
 }
 
 // Each wait of a segment's end is long enough to prove an outage, and one proof is enough.
@@ -195,8 +251,13 @@ void Segment::ask_whether_blocked() {
                  is_blocked_ = true;
                  console_.detail(format_point(loop_.now()) + ": the outage is proven");
                  if (cluster_.fill() != nullptr) cluster_.fill()->hurry();
-                 runner_->ask_again();
+                 ask_again();
                });
+}
+
+void Segment::repeat_failed_reads() {
+  if (proof_ || cluster_.has_crashed_node()) return next_stage();
+  clients_.repeat_failed_reads([this] { next_stage(); });
 }
 
 // Or a node that exits for ever would pass.
@@ -236,8 +297,8 @@ void Segment::call_actions() {
 }
 
 void Segment::read_after_actions() {
-  Gen reads = actions_.has_called() && !has_failed() ? reads_after_actions(plan_) : nullptr;
-  reads ? runner_->run(std::move(reads), [this] { next_stage(); }) : next_stage();
+  if (!actions_.has_called() || has_failed()) return next_stage();
+  run_workloads([this](size_t place) { return reads_after_actions(plan_at(place)); });
 }
 
 void Segment::acted(const ActionCall& ended) {
@@ -250,42 +311,6 @@ void Segment::acted(const ActionCall& ended) {
   cluster_.recorder().observe(Symbol(kActionLine), action_call_to_value(call));
   if (call.is_done())
     observer_.sample_now();  // it may have moved the leader, at which the next one aims
-}
-
-// Only the cluster's plan has the addresses.
-const NodeInfo& Segment::node_of(Worker worker) const {
-  return cluster_.plan().layout.nodes[plan_.node_of(worker)];
-}
-
-void Segment::open_client(Worker worker, ClientPrograms::Opened done) {
-  const auto opened =
-      [prefix = plan_.key_prefix,
-       sized = with_value_sizes(cluster_.value_sizes(), for_workload(plan_, std::move(done)))](
-          Result<std::unique_ptr<Client>> client) {
-        if (client && !prefix.empty()) *client = exec::with_key_prefix(std::move(*client), prefix);
-        sized(std::move(client));
-      };
-  const NodeInfo& node = node_of(worker);
-  if (plan_.is_held(worker))
-    return plan_.target->client_programs()->open_held_client(loop_, node, opened);
-  if (auto client = second_opinion_ ? second_opinion_->client_for(worker, node) : nullptr)
-    return opened(std::move(client));
-  plan_.target->open_client(loop_, node, opened);
-}
-
-Runner::Ports Segment::ports() {
-  const auto ends_session = [this](Worker worker, const Op& completion) {
-    return second_opinion_ && !plan_.is_held(worker) &&
-           second_opinion_->ends_session(worker, node_of(worker), completion);
-  };
-  return {.open_client = std::bind_front(&Segment::open_client, this),
-          .node_of = [this](Worker worker) { return Symbol(node_of(worker).name); },
-          .nemesis =
-              [this](Worker lane, const Op& op, auto done) {
-                if (second_opinion_) second_opinion_->note_fault();
-                lanes_->invoke(lane - plan_.clients(), op, std::move(done));
-              },
-          .ends_session = ends_session};
 }
 
 }  // namespace assay

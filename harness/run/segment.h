@@ -5,8 +5,8 @@
 #include "harness/run/failure_streaks.h"
 #include "harness/run/fault_lanes.h"
 #include "harness/run/interim_check.h"
-#include "harness/run/live_cluster.h"
-#include "harness/run/second_opinion.h"
+#include "harness/run/segment_clients.h"
+#include "harness/run/story.h"
 
 namespace assay {
 
@@ -15,7 +15,7 @@ class Segment {
   // The references must outlive it. `history` is the file that its lines go to.
   Segment(LiveCluster& cluster, const Plan& plan, std::string history, const Tolerance& tolerance,
           Console& console);
-  ~Segment() { cluster_.recorder().tap({}); }
+  ~Segment();
 
   void run(std::function<void()> done);
   // What has not ended by now says nothing about the store. `done` follows once the faults under
@@ -27,10 +27,13 @@ class Segment {
 
   const Plan& plan() const { return plan_; }
   Nanos deadline() const { return origin() + plan_.spec.deadline; }
-  bool has_begun_load() const { return runner_ != nullptr; }
+  bool has_begun_load() const { return !runners_.empty(); }
   bool has_failed() const;          // for certain, or it was cut short
   bool left_cluster_sound() const;  // so another segment can follow, whatever the verdict
-  RunnerCounts counts() const { return runner_ ? runner_->counts() : RunnerCounts{}; }
+  // Of the first workload, or of that of Plan::beside[place - 1].
+  RunnerCounts counts(size_t place = 0) const {
+    return has_begun_load() ? runners_[place]->counts() : RunnerCounts{};
+  }
   const std::optional<ProvenAnomaly>& proof() const { return proof_; }
   std::string activity() const;  // for the progress line
 
@@ -47,6 +50,7 @@ class Segment {
   Nanos origin() const;
 
   void play();
+  void repeat_failed_reads();
   void await_restarts();
   void await_convergence();
   void compare_replicas();
@@ -56,10 +60,14 @@ class Segment {
   void enter(std::string_view phase);
   bool load_is_over();
   void see(const Op& line);
+  void explain_first_failures(const Op& completion);
   void ask_whether_blocked();
-  void open_client(Worker worker, ClientPrograms::Opened done);
-  const NodeInfo& node_of(Worker worker) const;
-  Runner::Ports ports();
+  const Plan& plan_at(size_t place) const { return place == 0 ? plan_ : plan_.beside[place - 1]; }
+  std::unique_ptr<Runner> make_runner(size_t place);
+  StoryParts story_parts(size_t place);
+  // Runs what it gives for each workload, if anything, and then the next stage.
+  void run_workloads(const std::function<Gen(size_t place)>& generator);
+  void ask_again();
 
   LiveCluster& cluster_;
   const Plan& plan_;
@@ -74,8 +82,9 @@ class Segment {
   Nanos stage_began_, fill_time_;  // the latter of the stages that have ended
 
   std::unique_ptr<FaultLanes> lanes_;
-  std::unique_ptr<SecondOpinion> second_opinion_;  // null without client programs
-  std::unique_ptr<Runner> runner_;
+  SegmentClients clients_{cluster_, plan_};
+  Company company_{1 + plan_.beside.size()};
+  std::vector<std::unique_ptr<Runner>> runners_;  // one for each workload
   ActionAudit actions_{loop_, plan_, [this] { return has_failed(); }};
   StoryPart part_ = StoryPart::kLoad;
   Nanos load_due_end_ = kNever, phase_began_;
@@ -83,6 +92,7 @@ class Segment {
   FailureStreaks streaks_;
   InterimCheck check_{loop_, plan_.is_simulated()};
   Nanos next_check_;
+  bool has_explained_ = false;
   std::optional<ProvenAnomaly> proof_;
   bool is_blocked_ = false, has_diverged_ = false, ended_by_crash_ = false, is_cut_short_ = false;
 };

@@ -82,9 +82,16 @@ class Story {
     const std::optional<AuditWrites> audit = audit_writes();
     Gen load = audit ? audit->observing(load_and_faults()) : load_and_faults();
     phases.push_back(announced("load", after_warm_up(probing ? probes.beside(std::move(load)) : std::move(load))));
+    const auto meet = [&](Company::Point point) {
+      if (parts_.company != nullptr) phases.push_back(parts_.company->meet(point));
+    };
+    if (parts_.company != nullptr) phases.push_back(upon(parts_.on_load_end, gen::phases({})));
+    meet(Company::Point::kLoaded);
     if (is_audited() || scripted_faults()) {
       phases.push_back(announced("heal", heal()));
+      meet(Company::Point::kHealed);
       phases.push_back(announced("recovery", recovery()));
+      meet(Company::Point::kRecovered);
     }
     phases.push_back(announced("final", final_reads()));
     if (probing)
@@ -94,10 +101,13 @@ class Story {
   }
 
  private:
-  bool is_audited() const { return !parts_.faults.empty() || plan_.kind == SegmentKind::kRestored; }
+  bool is_audited() const { return !plan_.faults.empty() || plan_.kind == SegmentKind::kRestored; }
 
   Gen announced(std::string_view phase, Gen gen) const {
     return std::make_unique<Announced>(phase, parts_.on_phase, std::move(gen));
+  }
+  static Gen upon(std::function<void()> call, Gen gen) {
+    return std::make_unique<Announced>("", [call = std::move(call)](std::string_view) { call(); }, std::move(gen));
   }
   Gen clients(Gen gen) const { return gen::on_workers(0, plan_.concurrency, std::move(gen)); }
   Worker lane_of(size_t i) const {
@@ -129,6 +139,7 @@ class Story {
   }
 
   Gen after_warm_up(Gen load) const {
+    if (parts_.company != nullptr) load = gen::phases(parts_.company->meet(Company::Point::kPreloaded), std::move(load));
     std::vector<Gen> steps;
     if (Gen preload = parts_.workload.preload()) steps.push_back(std::move(preload));
     if (const Nanos time = plan_.spec.warm_up.value_or(Nanos{}); time > Nanos{} && !plan_.workload->follows_script())
@@ -136,8 +147,7 @@ class Story {
           time,
           plan_.spec.rate == 0 ? workload() : gen::stagger(seconds(1) / plan_.spec.rate, rng_.stream("warm-up"), workload())));
     if (steps.empty()) return load;
-    Gen measured = std::make_unique<Announced>(
-        "", [say = parts_.on_warm](std::string_view) { say(); }, std::move(load));
+    Gen measured = upon(parts_.on_warm, std::move(load));
     return gen::phases(
         clients(gen::until([is_over = parts_.load_is_over](Nanos) { return is_over(); }, gen::phases(std::move(steps)))),
         std::move(measured));
@@ -178,6 +188,7 @@ class Story {
           observer->note_episode(name, result);
         }};
     options.episodes = pacing.episodes;
+    if (parts_.company != nullptr) options.traffic.served_beside = &parts_.company->served();
     // So that the faults, and above all an upgrade, meet data that each action has worked on.
     for (const PlannedFault& fault : plan_.faults)
       if (plan_.fill.keys > 0 && fault.nemesis->is_action() && !fault.nemesis->traits().runs_once())
@@ -215,6 +226,7 @@ class Story {
     const auto is_over = [is_so = parts_.load_is_over, program = plan_.workload_program()](Nanos) {
       return is_so() || (program != nullptr && program->failure());
     };
+    if (parts_.place > 0) return gen::until(is_over, clients(parts_.company->following(parts_.place, workload_under_faults())));
     if (plan_.pacing) return gen::until(is_over, paced_by_observation(*plan_.pacing));
     const Worker own = plan_.concurrency + parts_.workload.lanes();
     std::vector<Gen> all;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/plan/plan.h"
+#include "harness/run/company.h"
 
 namespace assay {
 
@@ -29,6 +30,9 @@ struct StoryParts {
   std::function<void(std::function<void()> done)> before_final_reads = {};
   std::function<void()> on_warm = [] {};  // if the load began with a preload or a warm-up
   Nanos origin;                           // of the deadline
+  Company* company = nullptr;             // if the segment has several workloads
+  size_t place = 0;                       // among them; only the first has faults
+  std::function<void()> on_load_end = [] {};
 };
 
 // The parts must outlive the generator.

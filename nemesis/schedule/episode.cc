@@ -295,6 +295,7 @@ Next Episode::run(const step::Spare& spare, const Context&) {
 }
 
 Next Episode::run(const step::Then& then, const Context&) {
+  if (then.unless_missed && !result_.reached) return Next::done();
   Steps builder(shared_.cluster, group_, shared_.means, shared_.tick, shared_.rng);
   then.write(builder);
   const std::vector<FaultStep> more = builder.take();
@@ -376,7 +377,8 @@ void Episode::observe(Nanos now) {
   // Under a slowed network, which sequences start first, no service is due.
   if (slowed_) {
     result_.noticed.insert(in_force_.front().kind);
-  } else if (faults_started_ == 1 && served.ok >= kServed && minority_was_asked(now)) {
+  } else if (faults_started_ == 1 && served.ok >= kServed && has_served_others(now) &&
+             minority_was_asked(now)) {
     result_.exercised.insert(in_force_.front().kind);
   }
 }
@@ -398,6 +400,14 @@ bool Episode::all_serve() const {
     const Tally& tally = shared_.traffic.tally(node);
     return tally.answered || !tally.asked || !shared_.cluster.runs(node);
   });
+}
+
+// The workloads beside this one need their evidence too, but a slow one holds up no fault for long.
+bool Episode::has_served_others(Nanos now) const {
+  constexpr int kSentBefore = 10;  // their workers' open requests count too
+  return shared_.traffic.has_served_beside(kServed + kSentBefore) ||
+         now - std::max(current_.began, current_.progress) >=
+             std::min(kWriteWaitMax, shared_.tick * 4);
 }
 
 // The clients of an isolated node often hang before the cut is confirmed. Only a request sent after
@@ -442,7 +452,8 @@ bool Episode::holds(const step::Await& await, const Context& context) const {
     case Condition::kNoLeader:
       return leader < 0;
     case Condition::kExercised:
-      return held_long_enough(context.now) && (busy || majority_.empty()) &&
+      return held_long_enough(context.now) &&
+             ((busy && has_served_others(context.now)) || majority_.empty()) &&
              minority_was_asked(context.now);
     case Condition::kHealed:
       return std::ranges::all_of(

@@ -214,9 +214,15 @@ bool Traffic::has_open_write() const {
 
 void Traffic::restart_tally() {
   std::ranges::fill(tallies_, Tally{});
+  if (options_.served_beside != nullptr) std::ranges::fill(*options_.served_beside, 0);
   for (Slot& slot : slots_) slot.tallied = false;
   for (Worker worker = 0; worker < options_.workers; ++worker)
     tallies_[options_.node_of_worker[worker]].asked |= slots_[worker].open;
+}
+
+bool Traffic::has_served_beside(int count) const {
+  return options_.served_beside == nullptr ||
+         std::ranges::all_of(*options_.served_beside, [&](int served) { return served >= count; });
 }
 
 Tally Traffic::tally(const NodeSet& nodes) const {

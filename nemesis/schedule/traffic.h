@@ -31,6 +31,8 @@ struct TrafficOptions {
   // The read that would show an acknowledged change, if there is one.
   std::function<std::optional<Op>(const Op& change)> probe = probe_of;
   std::shared_ptr<RateLimit> limit;  // may be null
+  // The ok operations of each workload beside this one, which restart_tally() resets; may be null.
+  std::vector<int>* served_beside = nullptr;
 };
 
 // What became of the operations that were sent to one node since Traffic::restart_tally.
@@ -71,6 +73,7 @@ class Traffic final : public Generator {
   bool has_open_write() const;
 
   void restart_tally();
+  bool has_served_beside(int count) const;  // each of those workloads so often
   const Tally& tally(int node) const { return tallies_[node]; }
   Tally tally(const NodeSet& nodes) const;
 

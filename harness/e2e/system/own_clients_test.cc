@@ -50,6 +50,12 @@ const ClientCase kClientCases[] = {
     {"AStuckClientIsNoOutage",
      kRunOwnClient + "--nemesis=none --time-limit=12s --set=s.flaw=client-sticks", 2,
      "the client is at fault, not the store.*no map of the cluster"},
+    {"NorIsOneThatSticksInTheFill",
+     kCalmOwnClient + "--fill=1000000 --fill-time=7s --fill-bytes=40 --set=s.flaw=client-sticks", 2,
+     "the client is at fault, not the store.*no map of the cluster"},
+    {"AWorkloadBesideAnotherFindsItsOwnFlaw",
+     kCalmOwnClient + "--beside=ttl --set=s.flaw=keeps-old-timer", 1,
+     "workload register: valid.*workload ttl:.*Early expiry.*Verdict: INVALID"},
 };
 
 INSTANTIATE_TEST_SUITE_P(All, OwnClients, testing::ValuesIn(kClientCases),

@@ -9,6 +9,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/stalls.h"
 #include "checkers/history/vocabulary.h"
+#include "harness/plan/beside.h"
 #include "harness/plan/episodes.h"
 #include "harness/suite/planning/variations.h"
 #include "nemesis/faults/thread_stall.h"
@@ -28,6 +29,7 @@ TestSpec with_episodes(TestSpec spec, const std::vector<FaultSpec>& faults, int 
   spec.nemesis_interval.reset();
   spec.overtime.reset();
   spec.episodes.clear();
+  spec.alone.clear();
   spec.script = {};
   spec.min_faults = spec.max_faults = count;
   spec.time_limit = std::min(spec.time_limit, seconds(1 + count));
@@ -100,6 +102,7 @@ void guess_from_episode(TestSpec spec, const SuspectEpisode& suspect, int count,
 
 // The simplest workload, and the one that reads each key most often.
 TestSpec with_register_workload(TestSpec spec) {
+  spec = spec_for_workload(spec, spec.workload);
   if (spec.workload.empty() || spec.workload == "register") return spec;
   std::erase_if(spec.set, [&](const auto& setting) {
     return setting.first.starts_with(spec.workload + ".");
@@ -271,6 +274,7 @@ std::vector<TestSpec> reduced_specs(const TestSpec& spec) {
   std::vector<TestSpec> specs;
   const auto copy = [&]() -> TestSpec& { return specs.emplace_back(spec); };
   if (spec.set.contains(kStallAimSetting)) specs = halve_stalls(spec);
+  if (!spec.beside.empty()) specs.push_back(spec_for_workload(spec, spec.workload));
   if (has_scripted_episodes(spec)) drop_single_steps(spec, specs);
   if (spec.max_faults > 1) {
     TestSpec& fewer = copy();
