@@ -8,8 +8,9 @@
 namespace assay {
 namespace {
 
-// The rest absorbs bursts, such as the restart of a cluster.
-constexpr double kCoreShareMax = 0.9;
+// Runs need their CPU in bursts, so the cores are full only if the last one may exceed them a
+// little.
+constexpr double kCoreShareMax = 0.95, kDemandMax = 1.1;
 // A saturated machine hides how much more its runs would use. Taking the measurement as it is
 // would replace each run that ends, and never back off.
 constexpr double kSaturatedShare = 0.95, kHiddenDemand = 1.5;
@@ -62,7 +63,7 @@ bool Admission::has_room() const {
   const double cores = std::max(busy_cores_, cores_per_run() * running_);
   // A run that fits by half is started, or a small machine would leave much of a core unused.
   const bool cpu_fits = cores + cores_per_run() / 2 <= kCoreShareMax * last_->cores &&
-                        cores + cores_per_run() <= last_->cores;
+                        cores + cores_per_run() <= kDemandMax * last_->cores;
   const bool is_fair =
       own_cpu_ > Nanos{} && own_cores_per_run() * (running_ + 1) <= kFairShare * last_->cores;
   return (cpu_fits || is_fair) && memory_fits(*last_);

@@ -38,7 +38,7 @@ TEST(Admission, FillsMostOfTheCoresWhateverARunCosts) {
       const double load =
           cost * SteadyMachine{.cores = cores, .cores_per_run = cost}.runs_after_a_minute();
       EXPECT_GE(load, 0.7 * cores) << cost;
-      EXPECT_LE(load, std::min(cores, 0.9 * cores + cost / 2)) << cost;
+      EXPECT_LE(load, std::min(1.1 * cores, 0.95 * cores + cost / 2)) << cost;
     }
   }
 }

@@ -8,7 +8,7 @@ namespace {
 
 constexpr double kParallelMemory = 10;  // seconds
 // Of the time left. Forecasts are rough, so a long case does not wait until the last moment.
-constexpr double kUrgentShare = 0.4;
+constexpr double kUrgentShare = 0.4, kUrgentRequiredShare = 0.3;
 
 }  // namespace
 
@@ -34,6 +34,12 @@ std::optional<size_t> Schedule::take(Nanos now) {
         std::ranges::max(cases, {}, [&](const auto& one) { return forecast(one); });
     if (options_.deadline == kNever ||
         forecast(longest) >= scaled_time(time_left(now), kUrgentShare))
+      next = longest;
+  }
+  if (!options_.in_order && next.required && !next.urgent && !running_.empty()) {
+    const auto longest = std::ranges::max(
+        cases, {}, [&](const auto& one) { return one.required ? forecast(one) : Nanos{}; });
+    if (forecast(longest) >= scaled_time(required_time_left(now), kUrgentRequiredShare))
       next = longest;
   }
   observe(now);
@@ -64,18 +70,33 @@ void Schedule::done(size_t index, Nanos now) {
 }
 
 double Schedule::slowdown() const {
-  return expected_ > Nanos{} ? to_seconds(spent_) / to_seconds(expected_) : options_.slowdown;
+  if (expected_ > Nanos{}) return to_seconds(spent_) / to_seconds(expected_);
+  // Until a run has ended, one that is overdue is the only sign of a slow store.
+  double least = options_.slowdown;
+  for (const auto& [index, run] : running_)
+    if (run.planned.of_target && run.planned.expected > Nanos{})
+      least = std::max(least, to_seconds(observed_ - run.since) / to_seconds(run.planned.expected));
+  return least;
 }
 
 Nanos Schedule::time_left(Nanos now, size_t more) const {
+  return time_for(fitting(now), false, now, more);
+}
+
+Nanos Schedule::required_time_left(Nanos now) const { return time_for(waiting_, true, now, 0); }
+
+Nanos Schedule::time_for(const std::vector<ScheduledCase>& cases, bool only_required, Nanos now,
+                         size_t more) const {
   Nanos work = scaled_time(forecast({}), static_cast<double>(more));
   Nanos longest = more > 0 ? forecast({}) : Nanos{};
   const auto count = [&](Nanos time) {
     work += time;
     longest = std::max(longest, time);
   };
-  for (const auto& [index, run] : running_) count(rest_of(run, now));
-  for (const ScheduledCase& one : fitting(now)) count(forecast(one));
+  for (const auto& [index, run] : running_)
+    if (run.planned.required || !only_required) count(rest_of(run, now));
+  for (const ScheduledCase& one : cases)
+    if (one.required || !only_required) count(forecast(one));
   return std::max(longest, scaled_time(work, 1 / parallel()));
 }
 

@@ -45,12 +45,15 @@ class Schedule {
   void retry(size_t index, int times_as_long, Nanos now);
   void done(size_t index, Nanos now);
 
+  void observe(Nanos now);  // how many run, and for how long they have
+
   size_t size() const { return added_; }
   const std::vector<ScheduledCase>& waiting() const { return waiting_; }
   // How many times as long as expected the target's cases take, with their retries.
   double slowdown() const;
   // For the running cases, those that fit, and `more` that are still to be added.
   Nanos time_left(Nanos now, size_t more = 0) const;
+  Nanos required_time_left(Nanos now) const;
 
  private:
   struct Running {
@@ -64,7 +67,8 @@ class Schedule {
   Nanos forecast(const ScheduledCase& one) const;
   Nanos rest_of(const Running& run, Nanos now) const;
   std::vector<ScheduledCase> fitting(Nanos now) const;
-  void observe(Nanos now);
+  Nanos time_for(const std::vector<ScheduledCase>& cases, bool only_required, Nanos now,
+                 size_t more) const;
 
   ScheduleOptions options_;
   std::vector<ScheduledCase> waiting_;
