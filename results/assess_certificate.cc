@@ -72,6 +72,7 @@ RunEvidence CertificateCell::full_evidence() const {
   full.superseded = evidence.purpose.repeats_failure &&
                     (evidence.completion != Status::kFailed || evidence.purpose.tracer_crashes ||
                      evidence.purpose.control_run);
+  full.superseded |= !evidence.purpose.packed.empty() && evidence.completion == Status::kVacuous;
   full.run_folder = run_folder;
   full.operations = ok;
   full.control_for = control_for;

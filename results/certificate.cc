@@ -195,6 +195,8 @@ Value cell_to_value(const CertificateCell& cell) {
   if (!planted.empty()) put(members, "planted", Value::object(std::move(planted)));
   put(members, "nodes", Value(cell.nodes));
   put(members, "elapsed_ms", Value(cell.elapsed_ms));
+  if (cell.took_ms > 0) put(members, "took_ms", Value(cell.took_ms));
+  if (cell.cpu_ms > 0) put(members, "cpu_ms", Value(cell.cpu_ms));
   if (!cell.requirements.empty()) put(members, "requirements", requirements_to_value(cell.requirements));
   put(members, "rechecked", Value(cell.rechecked));
   if (!cell.lost_host.empty()) put(members, "lost_host", Value(cell.lost_host));
@@ -233,6 +235,8 @@ CertificateCell cell_from_value(const Value& value) {
       cell.planted[static_cast<PlantedKind>(kind)] = detected.as_bool();
   cell.nodes = value.int_or("nodes", 0);
   cell.elapsed_ms = value.int_or("elapsed_ms", 0);
+  cell.took_ms = value.int_or("took_ms", 0);
+  cell.cpu_ms = value.int_or("cpu_ms", 0);
   cell.requirements = requirements_from_value(value["requirements"]);
   cell.lost_host = value.text_or("lost_host", "");
   cell.rechecked = value.bool_or("rechecked", false);

@@ -46,6 +46,7 @@ struct CertificateCell {
   std::vector<std::string> growth;          // resources of nodes that kept growing; no verdict
   int64_t nodes = 0;                        // 0: not recorded
   int64_t elapsed_ms = 0;                   // from the start of the suite to the end of this run
+  int64_t took_ms = 0, cpu_ms = 0;          // of its processes; 0 for a workload beside another
   bool rechecked = false;                   // with a larger budget
   std::vector<CertificateCell> earlier_attempts;  // of the same test case, oldest first
   RequirementResults requirements;

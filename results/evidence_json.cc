@@ -185,6 +185,8 @@ Value evidence_to_value(const RunEvidence& evidence) {
        {"repeats_failure", evidence.purpose.repeats_failure ? Value(true) : Value()},
        {"control", control ? Value(kControlNames[static_cast<size_t>(control->control)]) : Value()},
        {"control_of", control ? Value(control->of) : Value()},
+       {"packed",
+        evidence.purpose.packed.empty() ? Value() : list_to_value(evidence.purpose.packed)},
        {"broken_by_tracer", crashes ? Value(true) : Value()},
        {"tracer_crashes", crashes ? list_to_value(*crashes) : Value()}});
 }
@@ -207,6 +209,7 @@ RunEvidence evidence_from_value(const Value& value) {
                                     text_member(value, "control_of")};
   if (value.bool_or("broken_by_tracer", false))
     evidence.purpose.tracer_crashes = text_set(value["tracer_crashes"]);
+  evidence.purpose.packed = text_set(value["packed"]);
   evidence.excuses = excuses_from_value(value["excuses"]);
   for (const Value& item : items_in(value["unchecked"]))
     evidence.unchecked.push_back(unchecked_from_value(item));

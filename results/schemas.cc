@@ -552,6 +552,8 @@ constexpr std::string_view kCertificateCell = R"json({
         "growth": {"title": "resources of nodes that kept growing", "type": "array", "items": {"type": "string"}},
     "nodes": {"type": "integer"},
     "elapsed_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000000},
+    "took_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000000},
+    "cpu_ms": {"title": "of the run's processes on the driver's machine", "type": "integer", "minimum": 0, "maximum": 1000000000000},
     "fingerprints": {"type": "array", "items": {"type": "string"}},
     "fully_checked": {"type": "boolean"},
     "evidence": {"title": "what the assessment takes from this run", "type": "object", "required": ["completion"]},
@@ -647,6 +649,7 @@ constexpr std::string_view kRequest = R"json({
     "rules": {"enum": [3, 5], "title": "absent or 3: the suite is planned as earlier releases did"},
     "allow_untested": {"type": "array", "items": {"type": "string"}},
     "no_trace": {"type": "boolean"},
+    "no_pack": {"type": "boolean"},
     "unavailable_faults": {"type": "object", "additionalProperties": {"type": "string"}}
   },
   "additionalProperties": false

@@ -101,6 +101,7 @@ Result<CertifyRequest> request_of(const CertifyArgs& args) {
   request.nodes = args.nodes;
   request.label = args.label;
   request.no_trace = args.no_trace;
+  request.no_pack = args.no_pack;
   request.cases = args.cases;
   request.seed = args.seed ? *args.seed : std::random_device{}();
   if (auto taken = take_shard(args.shard, request); !taken) return taken.error();

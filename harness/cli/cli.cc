@@ -423,6 +423,7 @@ class Cli {
     suite_option(
         sub->add_flag("--no-trace", certify_.no_trace,
                       "do not trace the store: no code coverage, thread stalls or auto clock"));
+    suite_option(sub->add_flag("--no-pack", certify_.no_pack, "run each test case on a cluster of its own"));
     sub->add_option("--time-limit", certify_.time_limit,
                     "time budget of release or nightly; their first round always runs whole")
         ->type_name("TIME")
@@ -585,6 +586,7 @@ class Cli {
                        ->type_name("DIR")
                        ->check(not_empty());
     for (CLI::Option* option : stored) resume->excludes(option->check(not_empty()));
+    resume->excludes(sub->add_flag("--no-pack", calibrate_.no_pack, "run each test case on a cluster of its own"));
     sub->add_option("--min-found", min_found_, "exit 5 if fewer bugs are found (default 0)")->check(CLI::Range(0, 100'000));
     sub->add_option("--jobs", calibrate_.jobs, "number of parallel runs (default: by the machine's load)")
         ->check(CLI::Range(1, 64));

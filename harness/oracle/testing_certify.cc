@@ -26,22 +26,32 @@ class InlineExecutor final : public Executor {
   Result<void> start(const TestCase& test_case, const RunAttempt& started) override {
     auto plan = make_plan(test_case.spec);
     if (!plan) return plan.error();
-    const auto folder = RunFolder::create(folder_, {.test_case = test_case.id}, 0);
-    if (!folder) return folder.error();
+    std::vector<RunFolder> folders;
+    while (folders.size() <= plan->beside.size()) {
+      const auto folder = RunFolder::create(folder_, {.test_case = test_case.id}, 0);
+      if (!folder) return folder.error();
+      folders.push_back(*folder);
+    }
     const Recorded recorded =
-        LiveRun(*plan, *folder, console_, {test_case.known, test_case.id}).record();
+        LiveRun(*plan, folders.front(), console_, {test_case.known, test_case.id},
+                {folders.begin() + 1, folders.end()})
+            .record();
     if (recorded.failure) return *recorded.failure;
     if (recorded.interrupted && truth_.signal_at == kNever) return environment_error("interrupted");
-    const auto checked = check_file(folder->history_path(), {}, {.jobs = 1});
-    if (!checked) return checked.error();
-    RunAttempt& attempt = finished_.emplace_back(started);
-    attempt.verdict = checked->verdict;
-    attempt.reason = checked->verdict.reason;
-    attempt.code = exit_code(status_of(checked->verdict.word()));
-    if (recorded.interrupted && attempt.code != kExitInvalid) attempt.code = kExitInterrupted;
+    RunAttempt& first = finished_.emplace_back(started);
+    for (const RunFolder& folder : folders) {
+      const auto checked = check_file(folder.history_path(), {}, {.jobs = 1});
+      if (!checked) return checked.error();
+      RunAttempt& attempt =
+          &folder == &folders.front() ? first : first.beside.emplace_back(started);
+      attempt.verdict = checked->verdict;
+      attempt.reason = checked->verdict.reason;
+      attempt.code = exit_code(status_of(checked->verdict.word()));
+      if (recorded.interrupted && attempt.code != kExitInvalid) attempt.code = kExitInterrupted;
+      if (asked_.runs != nullptr)
+        asked_.runs->push_back({checked->verdict, recorded.duration, recorded.interrupted});
+    }
     is_cut_short_ |= recorded.interrupted;
-    if (asked_.runs != nullptr)
-      asked_.runs->push_back({checked->verdict, recorded.duration, recorded.interrupted});
     return {};
   }
   Result<void> recheck(const TestCase&, const RunAttempt& attempt) override {

@@ -18,6 +18,7 @@ namespace {
 
 // For the last runs to heal and be checked, and for the certificate.
 constexpr Nanos kWindUpTime = seconds(6);
+constexpr Nanos kFirstForecast = seconds(45);
 // About what it takes to prove a store blocked, at the default recovery time.
 constexpr Nanos kBlockedRunTime = seconds(40);
 
@@ -60,15 +61,18 @@ class RoundRunner {
       result_.end = error_ ? SuiteEnd::kStopped : *end;
       last_round_ = round;
       if (round > 0)
-        for (const SuiteCell& cell : suite->cells) keys_.erase(cell.cell.id);
+        for (const SuiteCell& cell : suite->cells) {
+          keys_.erase(cell.cell.id);
+          for (const SuiteCell& member : cell.members) keys_.erase(member.cell.id);
+        }
     }
     result_.budget.stop = stop();
     if (stop_cause() == StopCause::kNoStart) result_.start_failure = start_failure_;
     if (!error_ && !executor_.interrupted()) result_.tracer_crashes = follow_ups_.trials().blamed();
-    if (follow_ups_.trials().are_running())
+    if (follow_ups_.trials().are_undecided() && !result_.tracer_crashes)
       console_.error(
-          "warning: the suite ended before it could tell whether tracing breaks the store; "
-          "--no-trace rules that out");
+          "warning: the suite or its --control-time ended before it could tell whether tracing "
+          "breaks the store; --no-trace rules that out");
     if (result_.end <= SuiteEnd::kOutOfTime && !must_stop()) run_controls();
     if (error_) {
       if (!violated_ || !reports_full_disk(error_->message)) return *error_;
@@ -87,7 +91,8 @@ class RoundRunner {
       console_.note("warning: " + line);
     if (budget_ != kNever) result_.budget.time = budget_;
     Nanos work;
-    for (const SuiteCell& cell : first_round.cells) work += cell.duration;
+    for (const SuiteCell& cell : first_round.cells)
+      if (cell.runs_beside.empty()) work += cell.duration;
     sizing_ = LoadSizing({sample_machine(usable_cpus()).cores, jobs_.most, budget_, work});
   }
 
@@ -124,7 +129,7 @@ class RoundRunner {
     SuiteOptions options = suite_options(plan, round);
     if (round > 0) options.deadline = time.deadline;
     options.limit = time.limit;
-    announce(plan, round, options);
+    announce(suite, plan, round, options);
     auto end = run_suite(options, executor_, console_);
     slowdown_ = plan.schedule().slowdown();
     if (end && *end != SuiteEnd::kStopped) note_unfinished(plan, round, *end);
@@ -150,11 +155,9 @@ class RoundRunner {
       return test_case;
     };
     options.on_attempt = [&, round](const RunAttempt& attempt) {
-      auto kept = keep(cells[attempt.test_case], attempt, round);
-      if (kept && attempt.outcome() != RunOutcome::kInterrupted)
-        kept = add_follow_ups(attempt.test_case, plan);
+      auto kept = keep_run(plan, attempt, round);
       if (const Nanos limit = time_of(round).limit; has_new_failure_ && limit != kNever)
-        plan.schedule().end_by(limit - std::min(options_.control_time, budget_ / 4));
+        plan.schedule().end_by(limit - std::min(time_to_explain(), budget_ / 4));
       if (kept && !must_stop()) kept = add_cases_beside_soak(plan);
       if (!kept) error_ = kept.error();
       plan.attempt_ended(attempt);
@@ -165,6 +168,7 @@ class RoundRunner {
       const RunEvidence run = recorded(cells[attempt.test_case].cell.id)->full_evidence();
       if (run.purpose.repeats_failure) return false;
       if (run.control_for) return !run.is_detected();
+      if (cells[attempt.test_case].is_pack()) return attempt.outcome() == RunOutcome::kUnknown;
       return is_inconclusive(attempt) || run.completion == Status::kVacuous ||
              (round == 0 && is_last_chance(plan.suite(), cells[attempt.test_case], records_));
     };
@@ -175,14 +179,14 @@ class RoundRunner {
     options.repeats_failure = [&](const RunAttempt& attempt) {
       return !cells[attempt.test_case].purpose.repeats_failure;
     };
+    if (round == 0) options.on_wait = [&] { warn_of_required_cases(plan); };
     options.runs_singly = [this] { return !has_started_ && failed_starts_ > 0; };
     options.previous = [&](size_t index) { return last_attempt(cells[index].cell.id, index); };
     return options;
   }
 
-  void announce(RoundPlan& plan, int round, SuiteOptions& options) {
-    std::string heading = fmt::format(
-        "{}, {}", counted(plan.suite().cells.size(), "test case", "test cases"), jobs_.text());
+  void announce(const Suite& suite, RoundPlan& plan, int round, SuiteOptions& options) {
+    std::string heading = fmt::format("{}, {}", size_text(suite), jobs_.text());
     if (request_.profile.rounds > 1) {
       heading = fmt::format("round {}: {}", round + 1, heading);
       options.label = request_.profile.time_budget
@@ -210,6 +214,43 @@ class RoundRunner {
     if (warned_) console_.error(warning);
   }
 
+  // Once the number of runs at a time has settled.
+  void warn_of_required_cases(RoundPlan& plan) {
+    const Nanos now = executor_.now();
+    if (warned_ || budget_ == kNever || now < std::min(kFirstForecast, budget_ / 4)) return;
+    const Nanos left = plan.schedule().required_time_left(now);
+    const Nanos total = (options_.max_time == kNever ? spent_before_ : options_.used) + now + left;
+    warned_ = left > kWindUpTime && total > budget_ + budget_ / 10;
+    if (!warned_) return;
+    console_.error(fmt::format(
+        "warning: the required test cases will take about {} instead of {}; {}, or split the suite "
+        "with --shard",
+        format_duration(rounded_up(total)), format_duration(budget_),
+        options_.max_time != kNever ? "raise --max-time"
+        : !request_.hosts.empty()   ? "lower the store's election timeout"
+        : !jobs_.by_load            ? "leave out --jobs"
+        : executor_.has_room()      ? "lower the store's election timeout"
+                                    : "use more cores"));
+  }
+
+  // The first workload's record comes last, so that --resume repeats a run that lacks one.
+  Result<void> keep_run(RoundPlan& plan, const RunAttempt& attempt, int round) {
+    const auto& cells = plan.suite().cells;
+    std::vector<size_t> ended;
+    const auto keep_one = [&](size_t index, const RunAttempt& one) {
+      if (one.outcome() != RunOutcome::kInterrupted) ended.insert(ended.begin(), index);
+      return keep(cells[index], one, round);
+    };
+    Result<void> kept;
+    const std::vector<size_t> beside = plan.cells_beside(attempt.test_case);
+    for (size_t i = 0; kept && i < std::min(beside.size(), attempt.beside.size()); ++i)
+      kept = keep_one(beside[i], attempt.beside[i]);
+    if (kept) kept = keep_one(attempt.test_case, attempt);
+    for (const size_t index : ended)
+      if (kept) kept = add_follow_ups(index, plan);
+    return kept;
+  }
+
   Result<void> add_follow_ups(size_t index, RoundPlan& plan) {
     const std::vector<SuiteCell> runs = follow_ups_.after(plan.suite().cells[index]);
     if (must_stop()) return {};
@@ -223,9 +264,14 @@ class RoundRunner {
     return {};
   }
 
+  Nanos time_to_explain() const {
+    return options_.explains ? std::max(Nanos{}, options_.control_time - follow_ups_.spent())
+                             : Nanos{};
+  }
+
   // They owe nothing, so neither their time nor a signal leaves the suite incomplete.
   void run_controls() {
-    const Nanos limit = std::min(executor_.now() + options_.control_time, time_of(0).limit);
+    const Nanos limit = std::min(executor_.now() + time_to_explain(), time_of(0).limit);
     if (limit <= executor_.now()) return;
     const std::vector<SuiteCell> runs = follow_ups_.controls();
     if (runs.empty()) return;
@@ -275,11 +321,12 @@ class RoundRunner {
         if (auto keyed = compute_keys(*suite); !keyed) return keyed;
         early_cases_.assign(suite->cells.rbegin(), suite->cells.rend());
       }
-      if (recorded(early_cases_.back().cell.id) == nullptr) {
-        early_.insert(plan.suite().cells.size());
-        plan.add_required(early_cases_.back());
-      }
-      early_cases_.pop_back();
+      const bool is_new = recorded(early_cases_.back().cell.id) == nullptr;
+      do {
+        if (is_new) early_.insert(plan.suite().cells.size());
+        if (is_new) plan.add_required(early_cases_.back());
+        early_cases_.pop_back();
+      } while (!early_cases_.empty() && !early_cases_.back().runs_beside.empty());
     }
     return {};
   }
@@ -370,6 +417,8 @@ class RoundRunner {
                         "after the run {} (expected key {:.19}, found {:.19})",
                         options_.folder, record->target, record->id, record->key, *key));
       keys_[cell.cell.id] = *key;
+      if (cell.is_pack())
+        if (auto keyed = compute_keys({cell.members}); !keyed) return keyed;
     }
     return {};
   }
@@ -437,8 +486,8 @@ class RoundRunner {
   std::vector<std::string> failed_before_;  // in earlier sessions, in that order
   RoundsResult result_;
   RecordSet records_;
-  FollowUps follow_ups_{request_, options_.known_failures, records_, options_.folder,
-                        options_.tries_untraced};
+  FollowUps follow_ups_{request_,        options_.known_failures, records_,
+                        options_.folder, options_.tries_untraced, options_.control_time};
   Retention retention_{options_.folder, options_.storage.keep_valid_bytes};
   Steering steering_{options_.earlier};
   Planting planting_{options_.folder};

@@ -22,7 +22,8 @@ struct RoundsOptions {
   Nanos used = {};          // of it, before the executor's clock began
   bool queued = false;  // runs wait for other machines, so the profile's target time means nothing
   NightState earlier = {};
-  Nanos control_time = {};      // for control runs, after the last round
+  Nanos control_time = kNever;  // for all control runs
+  bool explains = false;        // whether some follow the last round, to show what failures need
   bool tries_untraced = false;  // see tracer_trials.h
 };
 

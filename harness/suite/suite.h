@@ -39,6 +39,7 @@ struct CertifyRequest {
   std::vector<std::string> cases;  // of --case; empty: the whole profile
   Planning planning = Planning::kToday;
   bool no_trace = false;  // of --no-trace
+  bool no_pack = false;   // of --no-pack
 };
 
 // Where there is no time for all.
@@ -60,6 +61,11 @@ struct SuiteCell {
   ItemSet items = {};  // that it is meant to test
   std::set<std::string> variations = {};  // see variations_of()
   CasePriority priority = CasePriority::kByValue;
+  // A pack has one cell for each of its workloads (planning/packing.h).
+  std::vector<SuiteCell> members = {};  // the test cases that this cell stands for
+  std::string runs_beside = {};         // the id of the pack's first cell, whose run is also this one's
+
+  bool is_pack() const { return !members.empty(); }
 };
 
 struct Suite {
@@ -76,6 +82,7 @@ struct Suite {
 Result<Suite> make_suite(const CertifyRequest& request, int round);
 
 ItemSet planned_items(const Suite& suite);
+std::string size_text(const Suite& suite);  // "52 test cases", or "52 test cases in 31 runs"
 
 // The request's target at its location, without workload or faults.
 TestSpec target_spec(const CertifyRequest& request);

@@ -40,6 +40,8 @@ struct RunPurpose {
   // Of a run from before the suite found that tracing breaks the store, and began again: the
   // fingerprints of the crashes that showed only in traced runs.
   std::optional<std::set<std::string>> tracer_crashes;
+  // Of a pack: the test cases whose goals its cluster has. If it is vacuous, they take its place.
+  std::set<std::string> packed = {};
 };
 
 struct RunEvidence {

@@ -24,7 +24,10 @@ bool has_symptom(const std::vector<std::string>& patterns, const RunFinding& fin
 bool is_within_limits(const KnownFailure& entry, const RunFinding& finding,
                       const RunEvidence& run) {
   const auto is_its_case = [&](const std::string& name) {
-    return matches_any({name, name + ".*"}, run.name);  // later rounds add a suffix
+    const auto is_it = [&](const std::string& one) {
+      return matches_any({name, name + ".*"}, one);  // later rounds add a suffix
+    };
+    return is_it(run.name) || std::ranges::any_of(run.purpose.packed, is_it);
   };
   return (entry.cases.empty() || std::ranges::any_of(entry.cases, is_its_case)) &&
          (entry.faults.empty() ||

@@ -144,8 +144,8 @@ TEST_F(SimulatedEpisodes, ACaseThatMayDrawAPairDisplacesNoRequiredCase) {
   write(
       "mine.json",
       R"({"extends": "quick", "cases": [{"name": "any", "nemesis": "restart,transfer,kill,partition,power-loss", "episodes": "all"}]})");
-  const auto plan =
-      parse_json(command("certify --backend sim --plan --json --profile ./mine.json").out, "plan");
+  const auto plan = parse_json(
+      command("certify --backend sim --plan --json --no-pack --profile ./mine.json").out, "plan");
   ASSERT_TRUE(plan.ok());
   std::vector<std::string> required;
   for (const Value& one : (*plan)["cases"].as_array())
@@ -222,7 +222,7 @@ TEST_F(SimulatedEpisodes, AFailureNamesItsEpisodeAndShrinksToAFewSteps) {
 }
 
 TEST_F(SimulatedEpisodes, ReleasePairsEveryFaultButThoseThatTheUserRemoved) {
-  const std::string plan = "certify --target raft --backend sim --plan -v --profile ";
+  const std::string plan = "certify --target raft --backend sim --plan -v --no-pack --profile ";
   EXPECT_THAT(command(plan + "release").out,
               testing::AllOf(HasSubstr("episodes transfer\n"), HasSubstr("episodes clock+all\n"),
                              HasSubstr("episodes transfer+all\n"),

@@ -107,7 +107,8 @@ Result<RoundsResult> run_with_or_without_tracing(CertifyRequest& request,
                        .max_time = options.max_time,
                        .queued = options.slurm.has_value(),
                        .earlier = read_night_state(options.state, console),
-                       .control_time = needs_controls(request) ? options.control_time : Nanos{},
+                       .control_time = options.control_time,
+                       .explains = needs_controls(request),
                        .tries_untraced = true};
   for (;; rounds.tries_untraced = false) {
     const auto executor = options.slurm ? make_slurm_executor(folder, *options.slurm, console)

@@ -12,6 +12,7 @@
 #include "harness/suite/recording/records.h"
 #include "harness/suite/rounds.h"
 #include "results/evidence_json.h"
+#include "results/json_lists.h"
 #include "results/report/inventory_lines.h"
 #include "results/report/markup.h"
 
@@ -35,6 +36,7 @@ std::string sequences_text(const TestSpec& spec, const Plan& plan) {
 Result<std::string> runs_text(const Suite& suite) {
   std::string text = "runs:\n";
   for (const SuiteCell& cell : suite.cells) {
+    if (!cell.runs_beside.empty()) continue;
     const auto plan = make_plan(cell.cell.spec);
     if (!plan) return plan.error();
     const CertificateCell run = blank_record(cell);
@@ -44,6 +46,10 @@ Result<std::string> runs_text(const Suite& suite) {
         run.control_for
             ? fmt::format(" ({} must violate {})", run.target, info_of(*run.control_for).id)
             : "");
+    if (cell.is_pack()) text += fmt::format("      for {}\n", fmt::join(cell.purpose.packed, ", "));
+    if (const auto& beside = cell.cell.spec.beside; !beside.empty())
+      text += fmt::format("      beside it {}, each at {} operations per second\n",
+                          fmt::join(beside, ", "), cell.cell.spec.rate);
     if (plan->pacing && !plan->pacing->partitions.empty())
       text += fmt::format("      all {} partitions\n", plan->pacing->partitions.size());
     if (plan->pacing && !plan->pacing->episodes.pairs.empty())
@@ -100,7 +106,8 @@ std::string rough_duration(Nanos time) {
 
 Nanos side_by_side(const Suite& suite, const std::set<size_t>& cases, const Jobs& jobs) {
   Schedule schedule({.parallel = static_cast<double>(jobs.most)});
-  for (const size_t index : cases) schedule.add({index, suite.cells[index].duration});
+  for (const size_t index : cases)
+    if (suite.cells[index].runs_beside.empty()) schedule.add({index, suite.cells[index].duration});
   return schedule.time_left({});
 }
 
@@ -110,10 +117,13 @@ Value plan_to_value(const CertifyRequest& request, const Suite& suite) {
   const std::set<size_t> required = required_cases(suite, all, {}, {});
   Value::Array cases;
   for (const SuiteCell& cell : suite.cells)
-    cases.push_back(Value::object({{Symbol("id"), cell.cell.id},
-                                   {Symbol("required"), required.contains(cases.size())},
-                                   {Symbol("expected_ms"), to_ms(cell.duration)},
-                                   {Symbol("spec"), spec_to_value(cell.cell.spec)}}));
+    cases.push_back(Value::object(
+        {{Symbol("id"), cell.cell.id},
+         {Symbol("required"), required.contains(cases.size())},
+         {Symbol("expected_ms"), to_ms(cell.duration)},
+         {Symbol("for"),
+          list_to_value(cell.members, [](const SuiteCell& one) { return Value(one.cell.id); })},
+         {Symbol("spec"), spec_to_value(cell.cell.spec)}}));
   const Conclusion best = best_conclusion(request, suite);
   return Value::object({{Symbol("format"), "assay-suite-plan"},
                         {Symbol("version"), 1},
@@ -136,7 +146,8 @@ std::string duration_text(const CertifyRequest& request, const Suite& suite,
     const std::set<size_t> required = required_cases(suite, all, {}, {});
     std::vector<std::string_view> names;
     names.reserve(required.size());
-    for (const size_t index : required) names.push_back(suite.cells[index].cell.id);
+    for (const size_t index : required)
+      if (suite.cells[index].runs_beside.empty()) names.push_back(suite.cells[index].cell.id);
     const Nanos least = side_by_side(suite, required, jobs);
     text = plan_section(
         fmt::format(
@@ -152,9 +163,8 @@ std::string duration_text(const CertifyRequest& request, const Suite& suite,
   } else if (text = overrun_warning(request, round); !text.empty()) {
     text += "\n";
   }
-  return text + fmt::format(
-                    "expected duration: about {}, for up to {}, with {}{}\n", rough_duration(total),
-                    report::counted(std::ssize(all), "test case", "test cases"), jobs.text(), more);
+  return text + fmt::format("expected duration: about {}, for up to {}, with {}{}\n",
+                            rough_duration(total), size_text(suite), jobs.text(), more);
 }
 
 }  // namespace

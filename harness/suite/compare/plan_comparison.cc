@@ -205,7 +205,9 @@ Result<void> add_repetition(const std::vector<Contender>& contenders, int round,
     const Contender& contender = contenders[index];
     if (!contender.folder.empty()) continue;
     const Profile& profile = contender.request.profile;
-    auto suite = make_suite(contender.request, round);
+    CertifyRequest request = contender.request;
+    request.no_pack = true;  // a scenario is one test case
+    auto suite = make_suite(request, round);
     if (!suite) return Error{contender.name + ": " + suite.error().message, suite.error().fault};
     std::erase_if(suite->inventory.items,
                   [&](const InventoryItem& one) { return !concerns_scenarios(one.id, profile); });

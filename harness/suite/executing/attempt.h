@@ -20,6 +20,8 @@ struct TestCase {
   std::vector<std::string> arguments;
   bool negative_control = false;  // the store is broken on purpose
   KnownFailures known;            // the run goes on past these
+  // Its owner takes the attempts of --beside one by one. Otherwise the worst stands for them all.
+  bool is_pack = false;
 };
 
 enum class RunOutcome { kValid, kVacuous, kUnknown, kBlocked, kInvalid, kFailed, kInterrupted };
@@ -43,6 +45,7 @@ struct RunAttempt {
   bool rechecked = false;  // the history was checked again with a larger budget
   Nanos took;
   Nanos cpu;  // of all its processes on this machine; zero if that is unknown
+  std::vector<RunAttempt> beside = {};  // as in the spec; empty if the run left no results
 
   RunOutcome outcome() const;
   std::string lost_host() const { return std::string(printed.text_or("lost_host", "")); }

@@ -9,6 +9,7 @@
 #include "harness/render.h"
 #include "harness/suite/executing/executor.h"
 #include "results/files.h"
+#include "results/json_lists.h"
 #include "results/requirement.h"
 
 namespace assay {
@@ -24,8 +25,11 @@ bool render_reports_again(const std::string& run_folder) {
   return true;
 }
 
-void finish_run(RunAttempt& attempt, const CapturedProcess::Exit& exit, bool stopped) {
-  if (auto printed = parse_json(exit.output, "")) attempt.printed = *printed;
+void take_report(RunAttempt& attempt, const Value& printed, CapturedProcess::Exit exit,
+                 bool stopped) {
+  attempt.printed = printed;
+  if (exit.code >= 0 && exit.code != kExitHarness)
+    exit.code = static_cast<int>(printed.int_or("exit_code", exit.code));
   if (const auto folder = attempt.printed.text_or("run_folder", ""); !folder.empty()) {
     attempt.run_folder = std::filesystem::absolute(folder).lexically_normal();
     attempt.verdict = stored_verdict(attempt.run_folder);
@@ -40,6 +44,26 @@ void finish_run(RunAttempt& attempt, const CapturedProcess::Exit& exit, bool sto
   attempt.reason = attempt.outcome() == RunOutcome::kFailed && !error.empty()
                        ? error
                        : attempt.printed.text_or("reason", "the run ended without a result");
+}
+
+// The run has printed its worst workload first. A pack's attempt is that of its first workload.
+void finish_run(RunAttempt& attempt, const TestCase& test_case, const CapturedProcess::Exit& exit,
+                bool stopped) {
+  const auto parsed = parse_json(exit.output, "");
+  const Value printed = parsed ? *parsed : Value();
+  if (!test_case.is_pack || printed["beside"].is_null())
+    return take_report(attempt, printed, exit, stopped);
+  const auto report_of = [&](const std::string& workload) {
+    for (const Value& report : items_in(printed["beside"]))
+      if (report.text_or("workload", "") == workload) return report;
+    return printed;
+  };
+  take_report(attempt, report_of(test_case.spec.workload), exit, stopped);
+  for (const std::string& workload : test_case.spec.beside) {
+    RunAttempt other{.test_case = attempt.test_case, .number = attempt.number};
+    take_report(other, report_of(workload), exit, stopped);
+    attempt.beside.push_back(std::move(other));
+  }
 }
 
 // A recheck that decides nothing leaves the attempt unknown.
@@ -104,7 +128,7 @@ RunAttempt AttemptCommand::result(const CapturedProcess::Exit& exit, bool stoppe
   RunAttempt finished = attempt;
   finished.cpu += exit.cpu;
   is_recheck() ? finish_recheck(finished, test_case.spec, exit, stopped)
-               : finish_run(finished, exit, stopped);
+               : finish_run(finished, test_case, exit, stopped);
   return finished;
 }
 

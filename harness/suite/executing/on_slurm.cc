@@ -37,8 +37,11 @@ Result<SuiteCell> planned_test_case(const CertifyRequest& request, const std::st
   for (int round = 0; round < std::min(rounds, request.profile.rounds); ++round) {
     const auto suite = make_suite(request, round);
     if (!suite) return suite.error();
-    for (const SuiteCell& cell : suite->cells)
+    for (const SuiteCell& cell : suite->cells) {
       if (cell.cell.id == id) return cell;
+      for (const SuiteCell& member : cell.members)
+        if (member.cell.id == id) return member;
+    }
   }
   return environment_error("a Slurm task reports a violation in the unknown test case " + id);
 }

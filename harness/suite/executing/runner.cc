@@ -53,6 +53,8 @@ class SuiteRunner {
       }
       if (running_.empty()) break;
       explain_wait();
+      schedule_.observe(executor_.now());
+      if (!stopping()) options_.on_wait();
       if (executor_.interrupted() || is_past_limit()) executor_.cancel();
       if (executor_.now() > options_.deadline) executor_.cancel_queued();
       if (const auto attempt = executor_.wait()) finish(*attempt);
@@ -235,6 +237,11 @@ class SuiteRunner {
     show(attempt_text(test_case, attempt) + (repeats ? " (trying once more)"
                                              : retry ? " (retrying for longer)"
                                                      : ""));
+    for (size_t i = 0; i < attempt.beside.size(); ++i)
+      if (RunAttempt other = attempt.beside[i]; other.outcome() != attempt.outcome()) {
+        other.took = attempt.took;
+        show(attempt_text({test_case.id + "." + test_case.spec.beside.at(i)}, other));
+      }
     explain_rate(attempt);
   }
 
@@ -266,8 +273,10 @@ class SuiteRunner {
     std::string line = fmt::format("{}: {} in {}", test_case.id,
                                    detected ? "detected, as expected," : attempt.word(),
                                    format_point(attempt.took));
-    if (const int64_t ok = attempt.printed["operations"].int_or("ok", 0);
-        attempt.outcome() == RunOutcome::kValid && ok > 0 && attempt.took > Nanos{} &&
+    int64_t ok = attempt.printed["operations"].int_or("ok", 0);
+    for (const RunAttempt& other : attempt.beside)
+      ok += other.printed["operations"].int_or("ok", 0);
+    if (attempt.outcome() == RunOutcome::kValid && ok > 0 && attempt.took > Nanos{} &&
         test_case.spec.backend != BackendKind::kSim)
       line += fmt::format(", {} ok/s", seconds(ok) / attempt.took);
     if (attempt.number > 1) line += fmt::format(" (attempt {})", attempt.number);

@@ -51,6 +51,7 @@ struct SuiteOptions {
   std::function<bool(const RunAttempt&)> is_known;
   // Whether a harness failure is tried once more, as it is if there may be several attempts.
   std::function<bool(const RunAttempt&)> repeats_failure = [](const RunAttempt&) { return true; };
+  std::function<void()> on_wait = [] {};                     // several times a second
   std::function<bool()> runs_singly = [] { return false; };  // for now
   // When resuming: a test case's last attempt. After a harness failure the case runs again.
   std::function<std::optional<RunAttempt>(size_t index)> previous;

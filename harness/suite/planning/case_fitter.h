@@ -36,6 +36,7 @@ class CaseFitter {
   const std::string& basic_workload_name() const { return basic_workload_; }
   bool has_settings_for(const Nemesis& fault) const;  // by --set
 
+  Result<Plan> plan(const TestSpec& spec) const { return make_plan(spec, loaded(spec)); }
   // At the usual cluster size.
   Result<Plan> plan_workload(const std::string& name) const;
   std::vector<FaultSpec> possible_faults() const;

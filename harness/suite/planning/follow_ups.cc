@@ -12,8 +12,12 @@ std::vector<SuiteCell> FollowUps::after(const SuiteCell& cell) {
   if (record == nullptr || record->status() == Status::kNotRun || cell.control_for ||
       cell.cell.spec.soak)
     return runs;
-  if (auto run = tries_untraced_ ? trials_.after(cell, *record, known_) : std::nullopt)
-    runs.push_back(std::move(*run));
+  if (cell.purpose.control_run) spent_ += milliseconds(record->took_ms);
+  // Its members follow, and are shorter.
+  const bool is_replaced = cell.is_pack() && record->evidence.completion == Status::kVacuous;
+  if (auto run =
+          tries_untraced_ && !is_replaced ? trials_.after(cell, *record, known_) : std::nullopt)
+    spent_ < time_ ? runs.push_back(std::move(*run)) : trials_.give_up(run->cell.id);
   if (cell.purpose.control_run || record->evidence.findings.empty() ||
       !followed_.insert(cell.cell.id).second)
     return runs;
@@ -42,6 +46,7 @@ std::vector<FailedCase> FollowUps::failed_cases() const {
       std::tie(spec.rate, spec.time_limit, spec.overtime, spec.sequences, spec.covered) =
           std::tie(ran.rate, ran.time_limit, ran.overtime, ran.sequences, ran.covered);
   }
+  std::ranges::stable_sort(failed, {}, [](const FailedCase& one) { return one.cell.is_pack(); });
   return failed;
 }
 

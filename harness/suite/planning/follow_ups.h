@@ -15,20 +15,23 @@ namespace assay {
 class FollowUps {
  public:
   FollowUps(const CertifyRequest& request, const KnownFailures& known, const RecordSet& records,
-            const std::string& folder, bool tries_untraced)
+            const std::string& folder, bool tries_untraced, Nanos time)
       : request_(request),
         known_(known),
         records_(records),
         folder_(folder),
-        tries_untraced_(tries_untraced) {}
+        tries_untraced_(tries_untraced),
+        time_(time) {}
 
   // The new runs that the verdict needs, given the cell's record:
   // - After a portability warning it runs again within the store's claims, and on ext4, so that
   //   a bug which does not need the harsher fault still counts.
   // - A crash or a harness failure may be the tracer's.
+  // No trial of the tracer goes on once the control runs have taken `time` together.
   std::vector<SuiteCell> after(const SuiteCell& cell);
   // Those that only explain the failures so far, and have not run.
   std::vector<SuiteCell> controls() const;
+  Nanos spent() const { return spent_; }
   const TracerTrials& trials() const { return trials_; }
 
  private:
@@ -39,6 +42,8 @@ class FollowUps {
   const RecordSet& records_;
   const std::string& folder_;  // the suite's
   const bool tries_untraced_;
+  const Nanos time_;
+  Nanos spent_;
   TracerTrials trials_;
   std::vector<SuiteCell> failed_;
   std::set<std::string> followed_;  // their names

@@ -46,7 +46,8 @@ class FollowUpsTest : public ::testing::Test {
     request_.profile = *parse_profile(fmt::format(R"({{"cases": [{}]}})", cases), "p.json");
     Console console({.verbosity = -1});
     const TempFolder out;
-    const RoundsOptions options{.folder = out.path(), .jobs = 1, .control_time = control_time_};
+    const RoundsOptions options{
+        .folder = out.path(), .jobs = 1, .control_time = control_time_, .explains = true};
     const auto first = run_rounds(request_, options, executor, console);
     EXPECT_TRUE(first.ok()) << first.error().message;
     const auto resumed = run_rounds(request_, options, executor, console);

@@ -4,8 +4,11 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/unmatched_name.h"
+#include "checkers/words.h"
 #include "harness/plan/episodes.h"
 #include "harness/plan/items.h"
+#include "harness/suite/planning/packing.h"
+#include "harness/suite/planning/priorities.h"
 #include "harness/suite/planning/take_inventory.h"
 #include "harness/suite/suite.h"
 #include "nemesis/selection.h"
@@ -34,6 +37,7 @@ class SuitePlanner {
       if (auto added = add_controls(); !added) return added.error();
     note_names(testables);
     if (auto kept = keep_chosen_cases(); !kept) return kept.error();
+    if (profile_.packs && !request_.no_pack && request_.cases.empty()) pack(round);
     keep_shard();
     // The runs of an earlier release do not say what they tested.
     if (!fitter_.rules().has_inventory())
@@ -450,17 +454,34 @@ class SuitePlanner {
     });
     keep_only(std::move(kept), "by --case");
     for (const std::string& name : chosen)
-      if (std::ranges::count(suite_.cells, name, &SuiteCell::name) == 0)
+      if (name.starts_with(kPackPrefix))
+        return input_error(
+            fmt::format("--case: expected a test case, found the pack {:?}; --plan -v lists the "
+                        "cases that it is for",
+                        name));
+      else if (std::ranges::count(suite_.cells, name, &SuiteCell::name) == 0)
         return input_error(fmt::format(
             "--case: expected a test case that --plan -v lists, found {:?}; the nearest is {:?}",
             name, nearest_name(name, suite_.case_names)));
     return {};
   }
 
+  // Whatever limits the time, the required cases go first.
+  void pack(int round) {
+    std::set<size_t> all;
+    while (round == 0 && all.size() < suite_.cells.size()) all.insert(all.size());
+    suite_.cells = packed_cells(suite_.cells, required_cases(suite_, all, {}, {}), fitter_);
+    for (const SuiteCell& cell : suite_.cells)
+      if (cell.is_pack()) suite_.case_names.push_back(cell.cell.id);
+  }
+
   void keep_shard() {
     std::vector<SuiteCell> kept;
-    for (size_t i = request_.shard - 1; i < suite_.cells.size(); i += request_.shards)
-      kept.push_back(suite_.cells[i]);
+    int run = -1;
+    for (const SuiteCell& cell : suite_.cells) {
+      run += cell.runs_beside.empty();
+      if (run % request_.shards == request_.shard - 1) kept.push_back(cell);
+    }
     keep_only(std::move(kept), "by --shard");
   }
 
@@ -479,6 +500,14 @@ ItemSet planned_items(const Suite& suite) {
   ItemSet items;
   for (const SuiteCell& cell : suite.cells) items.insert(cell.items.begin(), cell.items.end());
   return items;
+}
+
+std::string size_text(const Suite& suite) {
+  size_t cases = 0;
+  for (const SuiteCell& cell : suite.cells) cases += std::max<size_t>(1, cell.members.size());
+  const size_t runs = std::ranges::count(suite.cells, "", &SuiteCell::runs_beside);
+  return counted(cases, "test case", "test cases") +
+         (runs == cases ? "" : " in " + counted(runs, "run", "runs"));
 }
 
 Result<Suite> make_suite(const CertifyRequest& request, int round) {

@@ -60,7 +60,7 @@ class PlanSuiteTest : public ::testing::Test {
   const std::string membership_ =
       R"(, "membership": {"list": ["true"], "remove": ["true", "{member:{node}}"], "add": ["true"]})";
   TempFolder folder_;
-  CertifyRequest request_{.target = "raft"};
+  CertifyRequest request_{.target = "raft", .no_pack = true};
 };
 
 TEST_F(PlanSuiteTest, ClaimsDecideTheFaults) {
@@ -224,8 +224,10 @@ TEST_F(PlanSuiteTest, EveryKindOfStoreCanReachValid) {
   std::map<std::string, int> cases;  // by workload
   for (const SuiteCell& cell : sql.cells) {
     if (cell.control_for) continue;
-    cases[cell.cell.spec.workload] += !cell.name.ends_with(".plain");
-    EXPECT_EQ(blank_record(cell).faults == "none", cell.name == "peak-load") << cell.cell.id;
+    cases[cell.cell.spec.workload] += !cell.name.ends_with(".plain") && !cell.cell.spec.fill;
+    EXPECT_EQ(blank_record(cell).faults == "none",
+              cell.name == "peak-load" || cell.name == "large-lists")
+        << cell.cell.id;
   }
   EXPECT_GT(cases["list-append"], std::max(cases["churn"], cases["register"]));
   EXPECT_THAT(sql.inventory.exclusions(),

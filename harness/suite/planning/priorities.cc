@@ -84,7 +84,8 @@ std::set<size_t> required_cases(const Suite& suite, const std::set<size_t>& wait
     const CertificateCell* record = records.find(cell.cell.id);
     const bool is_conclusive =
         record != nullptr && !cell.control_for &&
-        (record->status() == Status::kValid || is_violation(record->status()));
+        (record->status() == Status::kValid || is_violation(record->status()) ||
+         (cell.is_pack() && record->status() == Status::kVacuous));  // it does not run again
     runs.push_back(is_conclusive ? counted_in_suite(record->full_evidence(), known)
                                  : best_record(cell).full_evidence());
   }

@@ -36,6 +36,7 @@ constexpr std::string_view kProfileSchema = R"json({
     "removed": {"type": "array", "title": "in a certificate's copy: the cases that `without` took out",
                 "items": {"type": "object", "required": ["name"], "properties": {"name": {"type": "string"}}}},
     "jobs_per_core": {"type": "number", "title": "the most concurrent runs per CPU core (default 1)"},
+    "pack": {"type": "boolean", "title": "let test cases share clusters and faults"},
     "later_episodes": {"type": "boolean", "title": "after the first round, add generated episodes to every case"},
     "rounds": {"type": "integer", "minimum": 1, "maximum": 1000000,
                "title": "default 1, or unlimited with time_budget"},
@@ -134,6 +135,7 @@ class ProfileReader {
                         "replaceable",
                         "soak_percent",
                         "repetitions"};
+    profile_.packs = json->bool_or("pack", false);
     profile_.later_episodes = json->bool_or("later_episodes", false);
     if (done) done = read_cases(*json, "removed", of_case, profile_.removed_cases);
     if (done) done = read_cases(*json, "cases", of_case, profile_.cases);

@@ -57,6 +57,7 @@ struct Profile {
   std::set<std::string> without_generated;
   // The workloads that it names and Assay lacks, each with the error if the target lacks it too.
   std::map<std::string, Error> own_workloads;
+  bool packs = false;                 // its test cases share clusters
   bool later_episodes = false;        // after the first round, the faults of every case also meet
   std::vector<std::string> warnings;  // of names that match nothing
 

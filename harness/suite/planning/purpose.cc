@@ -45,12 +45,16 @@ std::set<std::string> variations_of(const TestSpec& asked, const Plan& plan) {
   return variations;
 }
 
+// It waits for a failover, or for requests to time out, and for the recovery.
+Nanos expected_episode(const Plan& plan) {
+  const Nanos election = plan.target->claims().election_timeout_min;
+  return seconds(1) + (election > Nanos{} ? election * 3 : plan.spec.op_timeout);
+}
+
 Nanos expected_duration(const Plan& plan) {
-  constexpr int64_t kSimulatedSpeed = 100;
   const Claims claims = plan.target->claims();
   const Nanos election = claims.election_timeout_min;
-  // Each paced fault waits for a failover, or for requests to time out, and for the recovery.
-  const Nanos per_fault = seconds(1) + (election > Nanos{} ? election * 3 : plan.spec.op_timeout);
+  const Nanos per_fault = expected_episode(plan);
   // Without failover, a kind is repeated until it hits a node that the store can do without.
   int faults = 0;
   if (plan.pacing) {

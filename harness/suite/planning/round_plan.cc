@@ -27,6 +27,11 @@ bool is_sized(const SuiteCell& cell) {
          cell.cell.spec.backend != BackendKind::kSim;
 }
 
+size_t first_of_run(const Suite& suite, size_t index) {
+  while (!suite.cells[index].runs_beside.empty()) --index;
+  return index;
+}
+
 }  // namespace
 
 RoundPlan::RoundPlan(Suite suite, const Options& options, const RecordSet& records,
@@ -47,7 +52,7 @@ RoundPlan::RoundPlan(Suite suite, const Options& options, const RecordSet& recor
   for (const size_t index : order)
     if (const SuiteCell& cell = suite_.cells[index];
         cell.purpose.repeats_failure || records.find(cell.cell.id) != nullptr)
-      promised_.insert(index);
+      promised_.insert(first_of_run(suite_, index));
   std::stable_partition(order.begin(), order.end(),
                         [&](size_t index) { return promised_.contains(index); });
   // A soak must start at once, unless a limit would cut it off and leave the certificate
@@ -58,16 +63,26 @@ RoundPlan::RoundPlan(Suite suite, const Options& options, const RecordSet& recor
   };
   const auto others = std::stable_partition(order.begin(), order.end(), soaks);
   promised_.insert(order.begin(), others);
-  for (const size_t index : order) enqueue(index);
+  for (const size_t index : order) enqueue(first_of_run(suite_, index));
   update_required();
   promised_ = required_;  // as --plan says, also if another run happens to cover their items
+  for (const size_t index : order) unpack(index);
+  update_required();
 }
 
 void RoundPlan::add_required(SuiteCell cell) {
   promised_.insert(suite_.cells.size());
   suite_.cells.push_back(std::move(cell));
-  enqueue(suite_.cells.size() - 1);
+  if (suite_.cells.back().runs_beside.empty()) enqueue(suite_.cells.size() - 1);
   update_required();
+}
+
+std::vector<size_t> RoundPlan::cells_beside(size_t index) const {
+  std::vector<size_t> others;
+  for (size_t i = index + 1;
+       i < suite_.cells.size() && suite_.cells[i].runs_beside == suite_.cells[index].cell.id; ++i)
+    others.push_back(i);
+  return others;
 }
 
 TestCase RoundPlan::sized_case(size_t index, Nanos now) {
@@ -93,17 +108,23 @@ void RoundPlan::attempt_ended(const RunAttempt& attempt) {
   const SuiteCell& cell = suite_.cells[attempt.test_case];
   if (is_sized(cell) && !lowered_.contains(attempt.test_case))
     sizing_.measure(attempt, cell.duration);
+  unpack(attempt.test_case);
+  for (const size_t index : cells_beside(attempt.test_case)) unpack(index);
   update_required();
 }
 
 std::vector<std::string> RoundPlan::left_out() const {
   std::vector<std::string> ids;
-  for (const ScheduledCase& one : schedule_.waiting())
-    if (!one.required) ids.push_back(suite_.cells[one.index].cell.id);
+  for (const ScheduledCase& one : schedule_.waiting()) {
+    if (one.required) continue;
+    ids.push_back(suite_.cells[one.index].cell.id);
+    for (const size_t index : cells_beside(one.index)) ids.push_back(suite_.cells[index].cell.id);
+  }
   return ids;
 }
 
 void RoundPlan::enqueue(size_t index) {
+  if (!enqueued_.insert(index).second) return;
   const SuiteCell& cell = suite_.cells[index];
   schedule_.add({.index = index,
                  .expected = cell.duration,
@@ -112,14 +133,50 @@ void RoundPlan::enqueue(size_t index) {
                  .urgent = cell.purpose.control_run.has_value()});
 }
 
+// Whatever kept a pack from its goals may spare most of its members, so they then run one by one.
+void RoundPlan::unpack(size_t index) {
+  const CertificateCell* record = records_.find(suite_.cells[index].cell.id);
+  if (record == nullptr || !suite_.cells[index].is_pack()) return;
+  const Status completion = record->evidence.completion;
+  if (completion == Status::kUnknown && !suite_.cells[index].runs_beside.empty()) {
+    // Unless the pack as a whole runs again.
+    const CertificateCell* first = records_.find(suite_.cells[index].runs_beside);
+    if (first == nullptr || first->status() == Status::kUnknown ||
+        first->status() == Status::kNotRun)
+      return;
+    promised_.insert(index);
+    if (record->status() == Status::kUnknown) return enqueue(index);
+  }
+  if (record->status() == Status::kUnknown || record->status() == Status::kFailed ||
+      record->status() == Status::kNotRun || !options_.owes_evidence ||
+      !unpacked_.insert(index).second)
+    return;
+  for (SuiteCell member : std::vector(suite_.cells[index].members)) {
+    const bool has_begun = records_.find(member.cell.id) != nullptr;
+    const bool is_spare = completion == Status::kValid && !has_begun;
+    if (is_spare) member.priority = CasePriority::kLast;
+    if (has_begun) promised_.insert(suite_.cells.size());
+    suite_.cells.push_back(std::move(member));
+    is_spare ? void(spare_.insert(suite_.cells.size() - 1)) : enqueue(suite_.cells.size() - 1);
+  }
+}
+
 // A run may give less evidence than planned, for example if no fault has hit the leader.
 void RoundPlan::update_required() {
   required_ = promised_;
-  if (options_.owes_evidence && options_.time.deadline != kNever) {
-    std::set<size_t> waiting;
-    for (const ScheduledCase& one : schedule_.waiting())
-      if (!promised_.contains(one.index)) waiting.insert(one.index);
-    required_.merge(required_cases(suite_, waiting, records_, known_));
+  if (options_.owes_evidence && (options_.time.deadline != kNever || !spare_.empty())) {
+    std::set<size_t> waiting = spare_;
+    for (const ScheduledCase& one : schedule_.waiting()) {
+      if (promised_.contains(one.index) || options_.time.deadline == kNever) continue;
+      waiting.insert(one.index);
+      for (const size_t index : cells_beside(one.index)) waiting.insert(index);
+    }
+    for (const size_t index : required_cases(suite_, waiting, records_, known_)) {
+      required_.insert(first_of_run(suite_, index));
+      if (spare_.erase(index) == 0) continue;
+      promised_.insert(index);
+      enqueue(index);
+    }
   }
   schedule_.require(required_);
 }

@@ -34,7 +34,9 @@ class RoundPlan {
   const Suite& suite() const { return suite_; }
   Schedule& schedule() { return schedule_; }
 
+  // A cell that runs beside another starts no run of its own, unless it stays undecided.
   void add_required(SuiteCell cell);
+  std::vector<size_t> cells_beside(size_t index) const;  // in the order of its spec
   TestCase sized_case(size_t index, Nanos now);
   // After the attempt has been recorded.
   void attempt_ended(const RunAttempt& attempt);
@@ -43,6 +45,7 @@ class RoundPlan {
 
  private:
   void enqueue(size_t index);
+  void unpack(size_t index);
   void update_required();
 
   Suite suite_;
@@ -53,6 +56,8 @@ class RoundPlan {
   Schedule schedule_;
   std::set<size_t> promised_;  // begun in an earlier session, or called for by a failure
   std::set<size_t> required_, lowered_;
+  std::set<size_t> enqueued_, unpacked_;
+  std::set<size_t> spare_;  // members of valid packs: they run only if evidence is missing
 };
 
 }  // namespace assay

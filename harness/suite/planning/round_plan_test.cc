@@ -181,7 +181,8 @@ TEST_F(RoundPlanTest, WarnsOnceIfTheFirstRoundWillExceedTheTimeBudget) {
 }
 
 TEST(Priorities, TheRequiredCasesOfQuickAloneCanCertify) {
-  const CertifyRequest request{.target = "raft", .profile = *load_profile("quick")};
+  const CertifyRequest request{
+      .target = "raft", .profile = *load_profile("quick"), .no_pack = true};
   const Suite whole = *make_suite(request, 0);
   const std::vector<size_t> all = cases_by_value(whole);
   Suite least = whole;

@@ -54,6 +54,8 @@ std::optional<SuiteCell> TracerTrials::after(const SuiteCell& cell, const Certif
   return next_run(std::move(trial));
 }
 
+void TracerTrials::give_up(const std::string& run) { has_given_up_ |= running_.erase(run) > 0; }
+
 void TracerTrials::keep_own_crashes() {
   if (!blamed_) return;
   for (const std::string& crash : untraced_crashes_) blamed_->erase(crash);

@@ -18,6 +18,8 @@ class TracerTrials {
   std::optional<SuiteCell> after(const SuiteCell& cell, const CertificateCell& record,
                                  const KnownFailures& known);
   bool are_running() const { return !running_.empty(); }
+  void give_up(const std::string& run);  // there is no time for that one
+  bool are_undecided() const { return are_running() || has_given_up_; }
   // Nothing unless a trial has blamed the tracer; else the fingerprints of the crashes, if any.
   const std::optional<std::set<std::string>>& blamed() const { return blamed_; }
 
@@ -33,6 +35,7 @@ class TracerTrials {
 
   std::map<std::string, Trial> running_;  // by the run that each waits for
   std::set<std::set<std::string>> tried_;
+  bool has_given_up_ = false;
   std::set<std::string> untraced_crashes_;  // the store's own, even if the tracer causes their like
   std::optional<std::set<std::string>> blamed_;
 };

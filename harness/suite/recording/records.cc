@@ -123,7 +123,11 @@ CertificateCell record_of(const SuiteCell& cell, const std::string& key, const R
                           const Obligations& obligations, const std::string& folder) {
   CertificateCell record = blank_record(cell);
   record.key = key;
+  if (result.printed["beside"].is_array())  // the worst workload stands for the run
+    record.workload = std::string(result.printed.text_or("workload", ""));
   record.rechecked = result.rechecked;
+  record.took_ms = to_ms(result.took);
+  record.cpu_ms = to_ms(result.cpu);
   record.lost_host = result.lost_host();
   record.requirements = requirements_from_value(result.printed["requirements"]);
   record.reason = result.reason;
@@ -273,6 +277,7 @@ Value request_to_value(const CertifyRequest& request) {
   if (request.backend != BackendKind::kProcess) members.emplace_back(Symbol("backend"), Value(name_of(request.backend)));
   if (!request.label.empty()) members.emplace_back(Symbol("label"), Value(request.label));
   if (!request.cases.empty()) members.emplace_back(Symbol("cases"), list_to_value(request.cases));
+  if (request.no_pack) members.emplace_back(Symbol("no_pack"), Value(true));
   if (request.no_trace) members.emplace_back(Symbol("no_trace"), Value(true));
   if (!request.net.empty()) members.emplace_back(Symbol("net"), Value(request.net));
   if (!request.hosts.empty()) members.emplace_back(Symbol("hosts"), Value(request.hosts));
@@ -298,6 +303,7 @@ CertifyRequest request_from_value(const Value& value) {
   request.label = value.text_or("label", "");
   request.cases = texts_in(value["cases"]);
   request.net = value.text_or("net", "");
+  request.no_pack = value.bool_or("no_pack", false);
   request.no_trace = value.bool_or("no_trace", false);
   request.hosts = value.text_or("hosts", "");
   request.seed = static_cast<uint64_t>(value.int_or("seed", 0));
