@@ -62,11 +62,11 @@ Result<BesideRuns> BesideRuns::create(const Plan& plan, const std::string& test_
   BesideRuns runs;
   for (const Plan& other : plan.beside) {
     const std::string& workload = other.spec.workload;
-    auto folder =
-        RunFolder::create(plan.spec.out,
-                          {std::string(plan.target->name()), workload, plan.faults_name(),
-                           plan.seed, test_case.empty() ? "" : test_case + "." + workload},
-                          now);
+    auto folder = RunFolder::create(
+        plan.spec.out,
+        {std::string(plan.target->name()), workload, plan.faults_name(), plan.seed,
+         test_case.empty() ? "" : fmt::format("{}.{}", test_case, workload)},
+        now);
     if (!folder) return folder.error();
     runs.folders_.push_back(std::move(*folder));
   }

@@ -41,7 +41,7 @@ struct RunPurpose {
   // fingerprints of the crashes that showed only in traced runs.
   std::optional<std::set<std::string>> tracer_crashes;
   // Of a pack: the test cases whose goals its cluster has. If it is vacuous, they take its place.
-  std::set<std::string> packed = {};
+  std::set<std::string> packed = {};  // NOLINT(readability-redundant-member-init): explicit
 };
 
 struct RunEvidence {

@@ -3,7 +3,7 @@
 
 #include <filesystem>
 
-#include "checkers/history/json_text.h"
+#include "checkers/history/formatting.h"
 #include "harness/e2e/sim/testing_simulation.h"
 #include "results/json_lists.h"
 
@@ -84,7 +84,7 @@ TEST_F(BesideTest, APackedSuiteIsSlicedResumedMergedAndVerified) {
   const std::string certify = "certify --backend sim --profile ./p.json --seed 1 --json ";
   std::string folders;
   for (const std::string slice : {"1", "2"}) {
-    command(certify + "--shard " + slice + "/2 --out " + slice);
+    command(fmt::format("{0}--shard {1}/2 --out {1}", certify, slice));
     const std::string folder = std::filesystem::directory_iterator(path(slice))->path();
     const Ended resumed = command("certify --resume " + folder);
     EXPECT_NE(resumed.code, 254) << resumed.err;

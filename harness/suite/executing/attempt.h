@@ -45,7 +45,7 @@ struct RunAttempt {
   bool rechecked = false;  // the history was checked again with a larger budget
   Nanos took;
   Nanos cpu;  // of all its processes on this machine; zero if that is unknown
-  std::vector<RunAttempt> beside = {};  // as in the spec; empty if the run left no results
+  std::vector<RunAttempt> beside = {};  // NOLINT(readability-redundant-member-init): of a pack
 
   RunOutcome outcome() const;
   std::string lost_host() const { return std::string(printed.text_or("lost_host", "")); }

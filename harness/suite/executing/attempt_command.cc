@@ -53,7 +53,7 @@ void finish_run(RunAttempt& attempt, const TestCase& test_case, const CapturedPr
   const Value printed = parsed ? *parsed : Value();
   if (!test_case.is_pack || printed["beside"].is_null())
     return take_report(attempt, printed, exit, stopped);
-  const auto report_of = [&](const std::string& workload) {
+  const auto report_of = [&](const std::string& workload) -> const Value& {
     for (const Value& report : items_in(printed["beside"]))
       if (report.text_or("workload", "") == workload) return report;
     return printed;
