@@ -55,7 +55,7 @@ const ClientCase kClientCases[] = {
      "the client is at fault, not the store.*no map of the cluster"},
     {"AWorkloadBesideAnotherFindsItsOwnFlaw",
      kCalmOwnClient + "--beside=ttl --set=s.flaw=keeps-old-timer", 1,
-     "workload register: valid.*workload ttl:.*Early expiry.*Verdict: INVALID"},
+     "Early expiry.*Verdict: INVALID .workload/ttl.*workload register: valid"},
 };
 
 INSTANTIATE_TEST_SUITE_P(All, OwnClients, testing::ValuesIn(kClientCases),
