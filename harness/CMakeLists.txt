@@ -6,6 +6,7 @@ assay_module(harness PLANTED
                      suite/calibrate suite/certify suite/compare suite/experiment suite/released suite/shrink
              DEPS nemesis workloads results targets targets_backends_sim)
 assay_embed(harness harness/suite/experiment/experiments_data.h experiment_files suite/experiment/definitions/*.json)
+assay_embed(harness harness/suite/calibrate/likely_runs.h likely_case_files suite/calibrate/likely_cases.json)
 assay_embed(harness harness/suite/planning/profile.h profile_files suite/profiles/*.json)
 
 set(commit_source ${CMAKE_CURRENT_BINARY_DIR}/build_commit.cc)

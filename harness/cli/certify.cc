@@ -282,13 +282,13 @@ int certify_verb(const CertifyArgs& args) {
   return all_known ? with_requirements(kExitValid, met) : worst;  // a table against what is known
 }
 
-int calibrate_verb(const CertifyArgs& args, const std::vector<std::string>& bugs, int min_found) {
+int calibrate_verb(const CertifyArgs& args, const CalibrationChoice& choice) {
   auto request = request_of(args);
   if (!request) return fail(request.error());
   request->target = "raft";
   Console console({.json = args.voice.json, .verbosity = args.voice.verbosity, .color = args.voice.color});
   const auto code =
-      calibrate({.request = *request, .out = args.out, .resume = args.resume, .jobs = args.jobs}, bugs, min_found, console);
+      calibrate({.request = *request, .out = args.out, .resume = args.resume, .jobs = args.jobs}, choice, console);
   return code ? *code : fail(code.error());
 }
 

@@ -567,7 +567,7 @@ class Cli {
     CLI::App* sub = define("calibrate", "measure which planted bugs a profile finds, and how fast", [this] {
       if (auto taken = take_seed(calibrate_.seed); !taken) return fail(taken.error());
       calibrate_.voice = voice_;
-      return calibrate_verb(calibrate_, bugs_, min_found_);
+      return calibrate_verb(calibrate_, calibrated_);
     });
     const std::vector<CLI::Option*> stored = {
         sub->add_option("--profile", calibrate_.profile, "quick (default), release, nightly, simulation (default with --backend sim), or a JSON file")
@@ -575,7 +575,7 @@ class Cli {
         add_backend(*sub, calibrate_.backend, "process (default), or sim for the simulator"),
         sub->add_option("--set", calibrate_.settings, "set an option of the store, such as raft.election-timeout-ms=1000-2000")
             ->type_name("TARGET.OPTION=VALUE"),
-        sub->add_option("--bug", bugs_, "a planted bug, or none for the correct store (repeatable; default: all of these)")
+        sub->add_option("--bug", calibrated_.bugs, "a planted bug, or none for the correct store (repeatable; default: all of these)")
             ->type_name("NAME")
             ->delimiter(','),
         add_run_option(*sub, "seed", seed_),
@@ -587,7 +587,8 @@ class Cli {
                        ->check(not_empty());
     for (CLI::Option* option : stored) resume->excludes(option->check(not_empty()));
     resume->excludes(sub->add_flag("--no-pack", calibrate_.no_pack, "run each test case on a cluster of its own"));
-    sub->add_option("--min-found", min_found_, "exit 5 if fewer bugs are found (default 0)")->check(CLI::Range(0, 100'000));
+    resume->excludes(sub->add_flag("--likely", calibrated_.likely, "try each bug only on the test cases that are likely to find it"));
+    sub->add_option("--min-found", calibrated_.min_found, "exit 5 if fewer bugs are found (default 0)")->check(CLI::Range(0, 100'000));
     sub->add_option("--jobs", calibrate_.jobs, "number of parallel runs (default: by the machine's load)")
         ->check(CLI::Range(1, 64));
     add_bin_dir(*sub, calibrate_.bin_dir, "assay-raft-planted and the other programs");
@@ -879,8 +880,7 @@ class Cli {
   CertifyArgs certify_;
   CompareOptions compare_;
   CertifyArgs calibrate_{.out = "results/calibrations"};
-  std::vector<std::string> bugs_;
-  int min_found_ = 0;
+  CalibrationChoice calibrated_;
   MergeArgs merge_;
   ExperimentArgs experiment_;
   RerunArgs rerun_;

@@ -66,16 +66,16 @@ Result<RecurrenceOptions> recurrence_options(const RerunArgs& args, const Stored
       .fingerprint = failure->fingerprint,
       .known = *known,
       .faults = faults_before(*failure, evidence_of(*verdict)),
-      .measured = failure->fingerprint == run.fingerprint ? run.rate : FailureRate{},
+      .measured = failure->fingerprint == run.fingerprint ? run.rate : FailureTally{},
       .times = args.times,
       .jobs = *jobs};
 }
 
-Value rate_document(const std::string& fingerprint, FailureRate rate, Value::Object more = {}) {
+Value rate_document(const std::string& fingerprint, FailureTally rate, Value::Object more = {}) {
   more.insert(more.begin(), {{Symbol("version"), 1},
                              {Symbol("fingerprint"), fingerprint},
                              {Symbol("runs"), rate.runs},
-                             {Symbol("reproduced"), rate.reproduced}});
+                             {Symbol("reproduced"), rate.same}});
   return Value::object(std::move(more));
 }
 
@@ -99,22 +99,21 @@ Result<int> reproduce(const RerunArgs& args, Console& console) {
   const auto result = look_for_failure(*options, *executor, console);
   if (!result) return result.error();
 
-  const FailureRate before = options->measured;
+  const FailureTally before = options->measured;
   const std::string text = recurrence_text(*result, before);
   console.say(report::printable(name + ": " + text));
   int code = result->presence == Presence::kGone ? kExitValid : kExitSkip;
   if (executor->interrupted()) code = kExitInterrupted;
   if (result->presence == Presence::kThere) {
     code = kExitInvalid;
-    const FailureRate sum{before.runs + result->sample.runs,
-                          before.reproduced + result->sample.reproduced};
+    const FailureTally sum{before.runs + result->sample.runs, before.same + result->sample.same};
     if (const auto written = write_file(rate_file, pretty_json(rate_document(name, sum))); !written)
       console.error(written.error().message);
   }
   if (console.json())
     fmt::print("{}", pretty_json(rate_document(name, result->counted,
                                                {{Symbol("uncounted"), result->uncounted},
-                                                {Symbol("example"), result->example},
+                                                {Symbol("example"), result->counted.example},
                                                 {Symbol("reason"), text},
                                                 {Symbol("exit_code"), code}})));
   return code;

@@ -61,7 +61,7 @@ Result<ShrinkOptions> read_shrink_options(const ShrinkArgs& args, const StoredRu
     budget.time_limit = std::clamp(history->end_time() * 10, budget.time_limit, seconds(600));
   return ShrinkOptions{.original = {.spec = spec,
                                     .faults = std::ssize(fault_intervals(*history)),
-                                    .example = folder.path(),
+                                    .tally = {.example = folder.path()},
                                     .length = length_of_load(*history)},
                        .changes_backend = changes_backend,
                        .fingerprint = wanted->fingerprint,
@@ -72,34 +72,35 @@ Result<ShrinkOptions> read_shrink_options(const ShrinkArgs& args, const StoredRu
 
 // Empty if there is none.
 std::string diagram_of(const Reproduction& best) {
-  const std::string path = fmt::format("{}/{}", best.example, kSpaceTimeFile);
+  const std::string path = fmt::format("{}/{}", best.tally.example, kSpaceTimeFile);
   return best.is_exact() && std::filesystem::exists(path) ? path : "";
 }
 
 std::string reproduction_rate(const Reproduction& best) {
   if (best.is_exact() && best.is_confirmed()) return "exactly: the spec's seed repeats the run";
-  return fmt::format("{} of {} fresh runs{}", best.reproduced, best.runs,
+  return fmt::format("{} of {} fresh runs{}", best.tally.same, best.tally.runs,
                      best.is_confirmed() ? "" : " (not confirmed: try a longer --time-limit)");
 }
 
 std::string shrink_json(const ShrinkOptions& options, const ShrinkResult& result,
                         const std::string& spec_file) {
-  return pretty_json(Value::object({{Symbol("format"), Value("assay-shrink")},
-                                    {Symbol("version"), Value(1)},
-                                    {Symbol("fingerprint"), Value(options.fingerprint)},
-                                    {Symbol("original"), Value(options.original.example)},
-                                    {Symbol("original_faults"), Value(options.original.faults)},
-                                    {Symbol("spec_file"), Value(spec_file)},
-                                    {Symbol("spec"), spec_to_value(result.best.spec)},
-                                    {Symbol("faults"), Value(result.best.faults)},
-                                    {Symbol("runs"), Value(result.best.runs)},
-                                    {Symbol("reproduced"), Value(result.best.reproduced)},
-                                    {Symbol("confirmed"), Value(result.best.is_confirmed())},
-                                    {Symbol("exact"), Value(result.best.is_exact())},
-                                    {Symbol("diagram"), Value(diagram_of(result.best))},
-                                    {Symbol("example"), Value(result.best.example)},
-                                    {Symbol("total_runs"), Value(result.runs)},
-                                    {Symbol("harness_failures"), Value(result.harness_failures)}}));
+  return pretty_json(
+      Value::object({{Symbol("format"), Value("assay-shrink")},
+                     {Symbol("version"), Value(1)},
+                     {Symbol("fingerprint"), Value(options.fingerprint)},
+                     {Symbol("original"), Value(options.original.tally.example)},
+                     {Symbol("original_faults"), Value(options.original.faults)},
+                     {Symbol("spec_file"), Value(spec_file)},
+                     {Symbol("spec"), spec_to_value(result.best.spec)},
+                     {Symbol("faults"), Value(result.best.faults)},
+                     {Symbol("runs"), Value(result.best.tally.runs)},
+                     {Symbol("reproduced"), Value(result.best.tally.same)},
+                     {Symbol("confirmed"), Value(result.best.is_confirmed())},
+                     {Symbol("exact"), Value(result.best.is_exact())},
+                     {Symbol("diagram"), Value(diagram_of(result.best))},
+                     {Symbol("example"), Value(result.best.tally.example)},
+                     {Symbol("total_runs"), Value(result.all.runs)},
+                     {Symbol("harness_failures"), Value(result.all.harness_failures)}}));
 }
 
 Result<void> add_to_state(const ShrinkArgs& args, const StoredRun& run,
@@ -143,12 +144,12 @@ int shrink_verb(const ShrinkArgs& args) {
                   reproduction_size(best), reproduction_rate(best), spec_file));
   if (const std::string diagram = diagram_of(best); !diagram.empty())
     console.say("diagram      " + diagram);
-  if (best.reproduced > 0)
+  if (best.tally.same > 0)
     console.say("after a fix  " + shell_line({"assay", "rerun", "--reproduce", *folder}));
   if (console.json()) std::fputs(json.c_str(), stdout);
   if (executor->interrupted()) return kExitInterrupted;
   if (best.is_confirmed()) return kExitValid;
-  return result->harness_failures > 0 ? kExitHarness : kExitUnknown;
+  return result->all.harness_failures > 0 ? kExitHarness : kExitUnknown;
 }
 
 }  // namespace assay

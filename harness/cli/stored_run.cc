@@ -21,7 +21,8 @@ bool is_there(const fs::path& path) {
   return fs::exists(path, ignored);
 }
 
-Result<StoredRun> chosen_run(const fs::path& path, std::string_view fingerprint, FailureRate rate) {
+Result<StoredRun> chosen_run(const fs::path& path, std::string_view fingerprint,
+                             FailureTally rate) {
   const auto folder = RunFolder::open(path, std::string(kDefaultRuns));
   if (!folder) return folder.error();
   return StoredRun{*folder, std::string(fingerprint), rate};
@@ -53,7 +54,7 @@ Result<StoredRun> shrunk_run_in(const fs::path& folder) {
     return input_error(folder.string() + ": expected a run that shows the failure, found none");
   // An exact result holds for one seed on one build.
   return chosen_run(example, result->text_or("fingerprint", ""),
-                    result->bool_or("exact", false) ? FailureRate{} : rate_from_value(*result));
+                    result->bool_or("exact", false) ? FailureTally{} : rate_from_value(*result));
 }
 
 }  // namespace

@@ -16,7 +16,7 @@ namespace assay {
 struct StoredRun {
   RunFolder folder;
   std::string fingerprint;  // for which it was chosen; empty if it was named itself
-  FailureRate rate = {};    // of that fingerprint, as `shrink` measured it
+  FailureTally rate = {};   // of that fingerprint, as `shrink` measured it
 
   std::optional<std::string> suite_folder() const;  // of the certificate that it belongs to
   // The finding with the given fingerprint, or by default the chosen or the first one.

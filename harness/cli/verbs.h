@@ -11,6 +11,7 @@
 #include "harness/exit_code.h"
 #include "harness/console.h"
 #include "harness/plan/plan.h"
+#include "harness/suite/calibrate/calibrate.h"
 #include "harness/suite/certify/gate.h"
 #include "harness/suite/compare/plan_comparison.h"
 
@@ -103,7 +104,7 @@ struct CertifyArgs {
   Voice voice;
 };
 int certify_verb(const CertifyArgs& args);
-int calibrate_verb(const CertifyArgs& args, const std::vector<std::string>& bugs, int min_found);
+int calibrate_verb(const CertifyArgs& args, const CalibrationChoice& choice);
 
 int compare_verb(CompareOptions options, const Voice& voice);
 

@@ -14,6 +14,7 @@
 #include "harness/plan/upgrade.h"
 #include "harness/run/value_sizes.h"
 #include "targets/backends/process/ssh/shell_words.h"
+#include "targets/digest/program_hash.h"
 
 namespace assay {
 namespace {
@@ -106,7 +107,7 @@ RunInfo describe(const Plan& plan, const RunFolder& folder, const std::string& c
   info.started = utc_time(now);
   info.faults = plan.faults_name();
   for (const std::string& path : binaries_of(plan)) {
-    auto hash = hash_file(path);
+    auto hash = hash_program(path);
     info.binaries.push_back({last_part(path), hash ? *hash : "unreadable"});
   }
   info.environment =

@@ -50,6 +50,8 @@ class RoundRunner {
          ++round) {
       auto suite = make_suite(request_, round);
       if (!suite) return suite.error();
+      if (!options_.only.empty())
+        suite->cells = round == 0 ? options_.only : std::vector<SuiteCell>{};
       if (round == 0) begin(*suite);
       if (suite->cells.empty()) break;
       if (round == 0)

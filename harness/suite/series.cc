@@ -46,8 +46,7 @@ SeriesResult run_series(const SeriesOptions& options, Console& console) {
     bool known = false;
     ExitCode code = attempt.code;
     if (is_violation(attempt.outcome()) && attempt.verdict) {
-      RunEvidence& run = failed_runs.emplace_back(evidence_of(*attempt.verdict));
-      run.name = run.run_folder = attempt.run_folder;
+      const RunEvidence& run = failed_runs.emplace_back(attempt.evidence());
       const RunEvidence rest = without_excused(run, options.known_failures);
       known = rest.findings.empty();
       // A recheck does not know the known failures.

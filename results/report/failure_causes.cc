@@ -4,13 +4,13 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/words.h"
+#include "results/assessment/tally.h"
 #include "results/report/markup.h"
 
 namespace assay::report {
 namespace {
 
-struct ControlCount {
-  int runs = 0, same = 0, other = 0, undecided = 0;
+struct ControlCount : FailureTally {
   std::string other_faults;
 };
 
@@ -37,7 +37,7 @@ std::string control_text(Control control, const ControlCount& count) {
   if (count.other > 0) notes.push_back(fmt::format("{} failed in another way", count.other));
   if (count.undecided > 0) notes.push_back(fmt::format("{} had no verdict", count.undecided));
   if (!count.other_faults.empty()) notes.push_back("with " + count.other_faults);
-  return fmt::format("{} of {} {}{}", count.same, counted(int64_t{count.runs}, "run", "runs"),
+  return fmt::format("{} of {} {}{}", count.same, counted(count.runs, "run", "runs"),
                      kChanges[static_cast<size_t>(control)],
                      notes.empty() ? "" : fmt::format(" ({})", fmt::join(notes, "; ")));
 }
@@ -56,12 +56,7 @@ std::string controls_sentence(const Certificate& certificate, const std::string&
     const auto original = std::ranges::find(certificate.cells, purpose->of, &CertificateCell::id);
     if (original == certificate.cells.end() || !has_finding(*original, fingerprint)) continue;
     ControlCount& count = counts[purpose->control];
-    ++count.runs;
-    if (has_finding(run, fingerprint)) {
-      ++count.same;
-    } else if (run.status() != Status::kValid) {
-      ++(is_violation(run.status()) ? count.other : count.undecided);
-    }
+    count.add(run.evidence, fingerprint);
     if (purpose->control != Control::kNoFaults && run.faults != original->faults)
       count.other_faults = run.faults;
   }

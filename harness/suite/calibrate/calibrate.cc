@@ -7,6 +7,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
 #include "harness/plan/describe.h"
+#include "harness/suite/calibrate/likely_runs.h"
 #include "harness/suite/calibrate/score_card.h"
 #include "harness/suite/executing/captured_process.h"
 #include "harness/suite/recording/records.h"
@@ -57,15 +58,18 @@ class Calibration {
         program_(options_.request.bin_dir + "/" + kPlantedProgram),
         console_(console) {}
 
-  Result<ExitCode> run(const std::vector<std::string>& names, int min_found) {
-    if (auto ready = prepare(names); !ready) return ready.error();
+  Result<ExitCode> run(const CalibrationChoice& choice) {
+    if (auto ready = prepare(choice); !ready) return ready.error();
     console_.note(fmt::format("seed {}, folder {}", folder_.request.seed, folder_.path));
     ScoreCard card{.profile = folder_.request.profile.name,
                    .seed = folder_.request.seed,
                    .host = describe_host(),
                    .pending = bugs_.size(),
                    .simulated = is_simulated(),
-                   .not_simulated = not_simulated_};
+                   .not_simulated = not_simulated_,
+                   .likely = likely_};
+    if (options_.resume.empty())
+      if (auto written = write_card(card); !written) return written.error();
     ExitCode code = kExitValid;
     for (const PlantedBug& bug : bugs_) {
       console_.note(
@@ -79,19 +83,18 @@ class Calibration {
       }
       StoreScore& score = bug.name == kCorrectStore ? card.correct_store : card.bugs.emplace_back();
       score = score_of(bug, result->records);
-      if (score.harness_failures > 0) code = kExitHarness;
+      if (score.tally.harness_failures > 0) code = kExitHarness;
       --card.pending;
-      auto written =
-          write_file(folder_.path + "/calibration.json", pretty_json(score_card_to_value(card)));
-      if (written) written = write_file(folder_.path + "/summary.md", score_card_markdown(card));
-      if (!written) return written.error();
+      if (auto written = write_card(card); !written) return written.error();
+      if (bug.name == kCorrectStore) control_ = result->records;
     }
     console_.say(score_card_markdown(card) + folder_.path + "/summary.md");
     if (console_.json()) std::fputs(pretty_json(score_card_to_value(card)).c_str(), stdout);
     const auto found = std::ranges::count_if(
         card.bugs, [](const StoreScore& score) { return !score.detections.empty(); });
-    if (found < min_found) {
-      console_.error(fmt::format("--min-found: expected at least {}, found {}", min_found, found));
+    if (found < choice.min_found) {
+      console_.error(
+          fmt::format("--min-found: expected at least {}, found {}", choice.min_found, found));
       if (code == kExitValid) code = kExitUnexpected;
     }
     return card.correct_store.detections.empty() ? code : kExitUnexpected;
@@ -100,7 +103,17 @@ class Calibration {
  private:
   bool is_simulated() const { return backend_ == BackendKind::kSim; }
 
-  Result<void> prepare(std::vector<std::string> names) {
+  std::string folder_of(const std::string& bug) const { return folder_.path + "/bugs/" + bug; }
+
+  Result<void> write_card(const ScoreCard& card) const {
+    const auto written =
+        write_file(folder_.path + "/calibration.json", pretty_json(score_card_to_value(card)));
+    return written ? write_file(folder_.path + "/summary.md", score_card_markdown(card)) : written;
+  }
+
+  Result<void> prepare(const CalibrationChoice& choice) {
+    std::vector<std::string> names = choice.bugs;
+    likely_ = choice.likely;
     if (!options_.resume.empty()) {
       const auto stored = read_request(options_.resume);
       if (!stored) return stored.error();
@@ -109,8 +122,18 @@ class Calibration {
       if (!text) return text.error();
       std::istringstream lines(*text);
       for (std::string name; lines >> name;) names.push_back(name);
+      // Earlier releases wrote the card only after the first bug.
+      if (const auto card = read_file(options_.resume + "/calibration.json")) {
+        const auto parsed = parse_json(*card, options_.resume + "/calibration.json");
+        if (!parsed) return parsed.error();
+        likely_ = parsed->bool_or("likely", false);
+      }
     }
     if (auto chosen = choose_bugs(names); !chosen) return chosen;
+    if (likely_) {  // the correct store shows which runs fit into the profile's time
+      std::erase_if(bugs_, [](const PlantedBug& bug) { return bug.name == kCorrectStore; });
+      bugs_.insert(bugs_.begin(), {.name = kCorrectStore});
+    }
     auto folder = open_suite_folder(options_, console_);
     if (!folder) return folder.error();
     folder_ = std::move(*folder);
@@ -171,10 +194,10 @@ class Calibration {
   }
 
   Result<RoundsResult> test_store(const PlantedBug& bug) {
-    const RoundsOptions options{.folder = fmt::format("{}/bugs/{}", folder_.path, bug.name),
-                                .jobs = options_.jobs,
-                                .fail_fast = bug.name != kCorrectStore,
-                                .storage = {.keep_valid_bytes = 0}};
+    RoundsOptions options{.folder = folder_of(bug.name),
+                          .jobs = options_.jobs,
+                          .fail_fast = bug.name != kCorrectStore,
+                          .storage = {.keep_valid_bytes = 0}};
     CertifyRequest request = folder_.request;
     if (is_simulated()) {
       request.settings["sim.bug"] = bug.name;
@@ -184,14 +207,22 @@ class Calibration {
       if (auto installed = install_store(bug, request.bin_dir); !installed)
         return installed.error();
     }
+    if (likely_ && bug.name != kCorrectStore) {
+      const auto suite = make_suite(request, 0);
+      if (!suite) return suite.error();
+      options.only =
+          likely_runs(*suite, likely_cases(bug.name), control_, folder_of(kCorrectStore));
+      if (options.only.empty()) return RoundsResult{};
+    }
     return run_rounds(request, options, *make_process_executor(options.folder), console_);
   }
 
   StoreScore score_of(const PlantedBug& bug, const std::vector<CertificateCell>& records) const {
-    StoreScore score{.bug = bug, .test_cases = static_cast<int>(records.size())};
+    StoreScore score{.bug = bug};
     for (const CertificateCell& record : records) {
-      if (record.status() == Status::kFailed) ++score.harness_failures;
-      if (!shows_violation(record)) continue;
+      const RunEvidence run = without_excused(record.full_evidence(), {});
+      score.tally.add(run, kAnyFailure);
+      if (!shows_failure(run, kAnyFailure)) continue;
       Detection detection{.test_case = record.id,
                           .verdict = std::string(to_string(record.status())),
                           .witness = record.witness,
@@ -211,13 +242,15 @@ class Calibration {
   std::vector<std::string> not_simulated_;
   SuiteFolder folder_;
   std::vector<PlantedBug> bugs_;
+  bool likely_ = false;
+  std::vector<CertificateCell> control_;  // the records of the correct store
 };
 
 }  // namespace
 
-Result<ExitCode> calibrate(const CertifyOptions& options, const std::vector<std::string>& bugs,
-                           int min_found, Console& console) {
-  return Calibration(options, console).run(bugs, min_found);
+Result<ExitCode> calibrate(const CertifyOptions& options, const CalibrationChoice& choice,
+                           Console& console) {
+  return Calibration(options, console).run(choice);
 }
 
 }  // namespace assay

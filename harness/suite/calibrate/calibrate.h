@@ -9,10 +9,15 @@
 
 namespace assay {
 
-// `bugs`: names of planted bugs, or "none" for the correct store. Empty: all of these.
+struct CalibrationChoice {
+  std::vector<std::string> bugs;  // names, or "none" for the correct store. Empty: all of these.
+  bool likely = false;            // see likely_runs.h
+  int min_found = 0;
+};
+
 // Returns 5 after a false alarm or if it found fewer bugs than `min_found`, and 255 after a harness
 // failure.
-Result<ExitCode> calibrate(const CertifyOptions& options, const std::vector<std::string>& bugs,
-                           int min_found, Console& console);
+Result<ExitCode> calibrate(const CertifyOptions& options, const CalibrationChoice& choice,
+                           Console& console);
 
 }  // namespace assay

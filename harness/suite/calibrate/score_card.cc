@@ -49,8 +49,8 @@ Value bug_value(const StoreScore& score) {
                         {Symbol("row"), score.bug.row},
                         {Symbol("summary"), score.bug.summary},
                         {Symbol("found"), found},
-                        {Symbol("test_cases"), score.test_cases},
-                        {Symbol("harness_failures"), score.harness_failures}};
+                        {Symbol("test_cases"), score.tally.runs},
+                        {Symbol("harness_failures"), score.tally.harness_failures}};
   for (const auto& [name, value] :
        detection_members(found ? score.detections.front() : Detection{}))
     members.emplace_back(name, found ? value : Value());
@@ -60,10 +60,10 @@ Value bug_value(const StoreScore& score) {
 std::string bug_row(const StoreScore& score) {
   const std::string start = fmt::format("| {} | {} |", report::markdown_text(score.bug.name),
                                         report::markdown_text(score.bug.bug_class));
-  const std::string failures =
-      score.harness_failures == 0
-          ? ""
-          : ", " + report::counted(score.harness_failures, "harness failure", "harness failures");
+  const std::string failures = score.tally.harness_failures == 0
+                                   ? ""
+                                   : ", " + report::counted(score.tally.harness_failures,
+                                                            "harness failure", "harness failures");
   if (score.detections.empty()) return fmt::format("{} **missed**{} | | | | |\n", start, failures);
   const Detection& first = score.detections.front();
   return fmt::format("{} found ({}){} | {} | {} | {:.1f} | {} |\n", start, first.verdict, failures,
@@ -72,12 +72,12 @@ std::string bug_row(const StoreScore& score) {
 }
 
 std::string false_alarms_text(const StoreScore& correct) {
-  if (correct.test_cases == 0)
+  if (correct.tally.runs == 0)
     return "False alarms: not measured (the correct store was not run).\n";
-  std::string text =
-      fmt::format("False alarms: {} in {} of the correct store; {}.\n", correct.detections.size(),
-                  report::counted(correct.test_cases, "test case", "test cases"),
-                  report::counted(correct.harness_failures, "harness failure", "harness failures"));
+  std::string text = fmt::format(
+      "False alarms: {} in {} of the correct store; {}.\n", correct.detections.size(),
+      report::counted(correct.tally.runs, "test case", "test cases"),
+      report::counted(correct.tally.harness_failures, "harness failure", "harness failures"));
   for (const Detection& alarm : correct.detections)
     text += fmt::format("- {}: {}: {}\n", report::markdown_text(alarm.test_case), alarm.verdict,
                         report::markdown_text(alarm.witness));
@@ -115,6 +115,7 @@ Value score_card_to_value(const ScoreCard& card) {
        {Symbol("version"), 1},
        {Symbol("profile"), card.profile},
        {Symbol("backend"), card.simulated ? "sim" : "process"},
+       {Symbol("likely"), card.likely},
        {Symbol("not_simulated"),
         Value::array({card.not_simulated.begin(), card.not_simulated.end()})},
        {Symbol("seed"), static_cast<int64_t>(card.seed)},
@@ -125,8 +126,8 @@ Value score_card_to_value(const ScoreCard& card) {
        {Symbol("median_seconds"), all.times.empty() ? Value() : seconds_value(all.median())},
        {Symbol("false_alarms"), std::ssize(alarms)},
        {Symbol("correct_store"),
-        Value::object({{Symbol("test_cases"), correct.test_cases},
-                       {Symbol("harness_failures"), correct.harness_failures},
+        Value::object({{Symbol("test_cases"), correct.tally.runs},
+                       {Symbol("harness_failures"), correct.tally.harness_failures},
                        {Symbol("alarms"), Value::array(alarms)}})},
        {Symbol("bugs"), Value::array(std::move(bugs))}});
 }
@@ -138,6 +139,9 @@ std::string score_card_markdown(const ScoreCard& card) {
   if (!card.not_simulated.empty())
     text += fmt::format("Left out, because their code is not simulated: {}.\n\n",
                         fmt::join(card.not_simulated, ", "));
+  if (card.likely)
+    text +=
+        "Each bug met only its likely test cases, so a whole profile needs longer to find it.\n\n";
   if (card.pending > 0) text += fmt::format("Incomplete: {} still to test.\n\n", card.pending);
   text +=
       "| bug | class | result | test case | checkers | seconds | visible to clients "

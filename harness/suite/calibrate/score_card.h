@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "checkers/checker.h"
+#include "results/assessment/tally.h"
 
 namespace assay {
 
@@ -35,8 +36,7 @@ void attribute_detection(const Verdict& run, Detection& detection);
 struct StoreScore {
   PlantedBug bug;
   std::vector<Detection> detections;  // earliest first
-  int test_cases = 0;
-  int harness_failures = 0;
+  FailureTally tally;                 // of its test cases
 };
 
 struct ScoreCard {
@@ -48,6 +48,7 @@ struct ScoreCard {
   size_t pending = 0;        // stores that have not been tested yet
   bool simulated = false;
   std::vector<std::string> not_simulated;  // bugs in code that the simulator replaces
+  bool likely = false;                     // each bug met only its likely runs
 };
 
 Value score_card_to_value(const ScoreCard& card);

@@ -14,7 +14,7 @@ TEST(ScoreCard, CountsMissesFalseAlarmsAndTheMedian) {
   for (const char* text : {"| b | N | **missed**", "| N | 1 of 2 | 1 | 30.0 |",
                            "| all | 2 of 3 | 1 | 20.0 |", "False alarms: not measured"})
     EXPECT_THAT(score_card_markdown(card), ::testing::HasSubstr(text));
-  card.correct_store = {.detections = {{.test_case = "set-5"}}, .test_cases = 4};
+  card.correct_store = {.detections = {{.test_case = "set-5"}}, .tally = {.runs = 4}};
   const Value json = score_card_to_value(card);
   EXPECT_EQ(json["false_alarms"], Value(1));
   EXPECT_EQ(json["bugs"].as_array().at(0)["found"], Value(true));

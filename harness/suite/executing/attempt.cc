@@ -38,6 +38,14 @@ RunOutcome RunAttempt::outcome() const {
       .value_or(RunOutcome::kFailed);
 }
 
+RunEvidence RunAttempt::evidence() const {
+  RunEvidence run = verdict ? evidence_of(*verdict) : RunEvidence{};
+  run.name = run.run_folder = run_folder;
+  if (!is_violation(outcome())) run.findings.clear();
+  if (!verdict || outcome() == RunOutcome::kFailed) run.completion = Status::kFailed;
+  return run;
+}
+
 std::string RunAttempt::word() const { return std::string(word_of(exit_code(outcome()))); }
 
 std::string RunAttempt::witness() const {

@@ -9,6 +9,7 @@
 #include "checkers/checker.h"
 #include "harness/exit_code.h"
 #include "harness/plan/spec.h"
+#include "results/assessment/evidence.h"
 #include "results/known_failures.h"
 
 namespace assay {
@@ -48,6 +49,7 @@ struct RunAttempt {
   std::vector<RunAttempt> beside = {};  // NOLINT(readability-redundant-member-init): of a pack
 
   RunOutcome outcome() const;
+  RunEvidence evidence() const;  // named after its folder
   std::string lost_host() const { return std::string(printed.text_or("lost_host", "")); }
   std::string word() const;     // "valid", ..., "failed", "interrupted"
   std::string witness() const;  // the first line of the witness, or else the reason

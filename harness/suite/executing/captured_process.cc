@@ -14,6 +14,7 @@
 #include "checkers/history/formatting.h"
 #include "targets/agent/process/child.h"
 #include "targets/agent/process/send_signal.h"
+#include "targets/digest/program_hash.h"
 
 namespace assay {
 namespace {
@@ -39,7 +40,8 @@ Result<CapturedProcess> CapturedProcess::start(const std::string& program,
       child.error_fd_ < 0 || ::pipe2(ends, O_CLOEXEC) != 0
           ? environment_error(fmt::format("cannot start {}: {}", argv[0], std::strerror(errno)))
           : agent::spawn({.argv = std::move(argv),
-                          .env = {{"GITHUB_ACTIONS", ""}},  // annotations would corrupt the JSON
+                          // Annotations would corrupt the JSON.
+                          .env = {{"GITHUB_ACTIONS", ""}, known_program_hashes()},
                           .out = ends[1],
                           .err = child.error_fd_,
                           .program = program,

@@ -41,10 +41,10 @@ std::vector<FailedCase> FollowUps::failed_cases() const {
   for (const SuiteCell& cell : failed_) {
     const CertificateCell& record = *records_.find(cell.cell.id);
     TestSpec& spec = failed.emplace_back(FailedCase{cell, record.full_evidence()}).cell.cell.spec;
-    // The suite has fitted its load to the machine, and aimed its faults.
-    if (TestSpec ran; read_spec(fmt::format("{}/{}/spec.json", folder_, record.run_folder), ran))
-      std::tie(spec.rate, spec.time_limit, spec.overtime, spec.sequences, spec.covered) =
-          std::tie(ran.rate, ran.time_limit, ran.overtime, ran.sequences, ran.covered);
+    const int64_t idle_rate =
+        spec.idle_rate;  // a control run does not save CPU at the failure's cost
+    take_spec_as_run(record, folder_, spec);
+    spec.idle_rate = idle_rate;
   }
   std::ranges::stable_sort(failed, {}, [](const FailedCase& one) { return one.cell.is_pack(); });
   return failed;

@@ -222,7 +222,11 @@ TEST_F(PlanSuiteTest, EveryKindOfStoreCanReachValid) {
       quick_plan(R"("nodes_max": 1, "ops": ["read", "write", "cas", "delete", "list-txn"],
       "claims": {"read": "linearizable", "isolation": "serializable", "durable": "sync"})");
   std::map<std::string, int> cases;  // by workload
-  for (const SuiteCell& cell : sql.cells) {
+  std::vector<SuiteCell> unpacked;
+  for (const SuiteCell& cell : sql.cells)
+    std::ranges::copy(cell.is_pack() ? cell.members : std::vector{cell},
+                      std::back_inserter(unpacked));
+  for (const SuiteCell& cell : unpacked) {
     if (cell.control_for) continue;
     cases[cell.cell.spec.workload] += !cell.name.ends_with(".plain") && !cell.cell.spec.fill;
     EXPECT_EQ(blank_record(cell).faults == "none",

@@ -21,6 +21,7 @@
 #include "results/schema.h"
 #include "results/store.h"
 #include "targets/adapters/store_version.h"
+#include "targets/digest/program_hash.h"
 
 namespace assay {
 namespace {
@@ -36,24 +37,6 @@ std::string relative_to(const std::string& path, const std::string& folder) {
 std::string record_line(CertificateCell attempt) {
   attempt.earlier_attempts.clear();
   return cell_to_value(attempt).to_json();
-}
-
-// A suite asks for the hashes of its programs several times per test case, so a file is read again
-// only if its inode has changed. As in git's index, a fresh timestamp is not trusted: a second
-// change could get the same one.
-Result<std::string> hash_program(const std::string& path) {
-  struct Hashed {
-    std::string inode_state, hash;
-  };
-  thread_local std::map<std::string, Hashed> cache;
-  struct stat status {};
-  if (::stat(path.c_str(), &status) != 0 || status.st_ctime + 2 >= std::time(nullptr)) return hash_file(path);
-  const std::string state = fmt::format("{} {} {} {}.{}", status.st_dev, status.st_ino, status.st_size,
-                                        status.st_ctime, status.st_ctim.tv_nsec);
-  if (cache[path].inode_state == state) return cache[path].hash;
-  auto hash = hash_file(path);
-  if (hash) cache[path] = {state, *hash};
-  return hash;
 }
 
 }  // namespace
@@ -178,6 +161,13 @@ void take_history(const History& history, CertificateCell& record) {
     ++(type == OpType::kOk ? record.ok : type == OpType::kFail ? record.fail : record.info);
   }
   record.requirements = check_requirements(history);
+}
+
+void take_spec_as_run(const CertificateCell& record, const std::string& folder, TestSpec& spec) {
+  TestSpec ran;
+  if (!read_spec(fmt::format("{}/{}/spec.json", folder, record.run_folder), ran)) return;
+  std::tie(spec.rate, spec.idle_rate, spec.time_limit, spec.overtime, spec.sequences, spec.covered) =
+      std::tie(ran.rate, ran.idle_rate, ran.time_limit, ran.overtime, ran.sequences, ran.covered);
 }
 
 bool shows_violation(const CertificateCell& record, const KnownFailures& known) {

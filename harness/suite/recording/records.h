@@ -34,6 +34,9 @@ void take_verdict(const Verdict& verdict, const Obligations& obligations, Certif
 // What its history says: the counts of operations and the measured requirements.
 void take_history(const History& history, CertificateCell& record);
 
+// What the suite has changed in a spec for that run: it fits the load to the machine, and aims faults.
+void take_spec_as_run(const CertificateCell& record, const std::string& folder, TestSpec& spec);
+
 // Whether a run of the target has a violation that is neither known nor only a warning.
 bool shows_violation(const CertificateCell& record, const KnownFailures& known = {});
 

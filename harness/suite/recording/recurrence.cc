@@ -17,7 +17,7 @@ constexpr int64_t kUncountedMin = 5;  // before it gives up
 
 int64_t runs_needed(const RecurrenceOptions& options) {
   if (options.times) return *options.times;
-  if (options.measured.reproduced == 0) return kRunsWithoutRate;
+  if (options.measured.same == 0) return kRunsWithoutRate;
   int64_t runs = 1;
   while (runs < kRunsMax && chance_of_missing(options.measured, runs) > kChanceOfMissingMax) ++runs;
   return runs;
@@ -26,9 +26,8 @@ int64_t runs_needed(const RecurrenceOptions& options) {
 // Why a run without the failure could not have shown it; empty if it could. A vacuous run counts,
 // because a shrunk spec is too short for a valid verdict.
 std::string missed_opportunity(const RunAttempt& attempt, const RecurrenceOptions& options) {
-  if (!attempt.verdict || attempt.outcome() == RunOutcome::kFailed)
-    return "the harness failed: " + attempt.reason;
-  const RunEvidence run = without_excused(evidence_of(*attempt.verdict), options.known);
+  const RunEvidence run = without_excused(attempt.evidence(), options.known);
+  if (run.completion == Status::kFailed) return "the harness failed: " + attempt.reason;
   if (!run.findings.empty()) return "another failure may hide it: " + run.findings[0].fingerprint;
   if (run.completion >= Status::kUnknown) return "undecided: " + run.reason;
   if (attempt.printed["operations"]["ok"] == Value(0)) return "no operation succeeded";
@@ -41,15 +40,15 @@ std::string missed_opportunity(const RunAttempt& attempt, const RecurrenceOption
 
 }  // namespace
 
-FailureRate rate_from_value(const Value& value) {
+FailureTally rate_from_value(const Value& value) {
   const int64_t runs = value.int_or("runs", 0);
   return {runs, std::min(runs, value.int_or("reproduced", 0))};
 }
 
-double chance_of_missing(FailureRate measured, int64_t runs) {
+double chance_of_missing(FailureTally measured, int64_t runs) {
   double chance = 1;
   for (int64_t i = 1; i <= runs; ++i)
-    chance *= static_cast<double>(measured.runs - measured.reproduced + i) /
+    chance *= static_cast<double>(measured.runs - measured.same + i) /
               static_cast<double>(measured.runs + i + 1);
   return chance;
 }
@@ -70,9 +69,8 @@ Result<Recurrence> look_for_failure(const RecurrenceOptions& options, Executor& 
   };
   suite.on_attempt = [&](const RunAttempt& attempt) {
     if (attempt.outcome() == RunOutcome::kInterrupted) return SuiteControl::kDrain;
-    const bool shows = is_violation(attempt.outcome()) && attempt.verdict &&
-                       has_fingerprint(*attempt.verdict, options.fingerprint);
-    if (shows) result.example = attempt.run_folder;
+    const RunEvidence run = attempt.evidence();
+    const bool shows = shows_failure(run, options.fingerprint);
     if (const std::string why = shows ? "" : missed_opportunity(attempt, options); !why.empty()) {
       ++result.uncounted;
       result.why_uncounted = why;
@@ -80,9 +78,8 @@ Result<Recurrence> look_for_failure(const RecurrenceOptions& options, Executor& 
       return result.uncounted >= kUncountedMin + 3 * result.counted.runs ? SuiteControl::kDrain
                                                                          : SuiteControl::kContinue;
     }
-    const auto count = [&](FailureRate& rate) { rate = {rate.runs + 1, rate.reproduced + shows}; };
-    count(result.counted);
-    if (!is_exact || attempt.test_case > 0) count(result.sample);
+    result.counted.add(run, options.fingerprint);
+    if (!is_exact || attempt.test_case > 0) result.sample.add(run, options.fingerprint);
     console.note(
         fmt::format("[{}/{}] {}", result.counted.runs, needed, shows ? "seen" : "not seen"));
     // Failing runs may take longer, so those under way are not cut off.
@@ -92,25 +89,25 @@ Result<Recurrence> look_for_failure(const RecurrenceOptions& options, Executor& 
   Console quiet({.verbosity = -1});
   if (const auto end = run_suite(suite, executor, quiet); !end) return end.error();
   if (result.counted.runs >= needed) result.presence = Presence::kGone;
-  if (result.counted.reproduced > 0) result.presence = Presence::kThere;
+  if (result.counted.same > 0) result.presence = Presence::kThere;
   return result;
 }
 
-std::string recurrence_text(const Recurrence& result, FailureRate measured) {
+std::string recurrence_text(const Recurrence& result, FailureTally measured) {
   const std::string runs = counted(result.counted.runs, "run", "runs");
   if (result.presence == Presence::kThere)
-    return fmt::format("still there, in {} of {}: {}", result.counted.reproduced, runs,
-                       result.example);
+    return fmt::format("still there, in {} of {}: {}", result.counted.same, runs,
+                       result.counted.example);
   const std::string rest =
       result.uncounted == 0
           ? ""
           : fmt::format("; {} did not count ({})", result.uncounted, result.why_uncounted);
   if (result.presence == Presence::kUndecided) return "cannot tell after " + runs + rest;
-  if (measured.reproduced > 0)
+  if (measured.same > 0)
     return fmt::format(
         "not seen in {}; it showed in {} of {} before, so it would have shown with {:.1f}% "
         "confidence{}",
-        runs, measured.reproduced, measured.runs,
+        runs, measured.same, measured.runs,
         std::min(99.9, 100 * (1 - chance_of_missing(measured, result.counted.runs))), rest);
   return fmt::format(
       "not seen in {}; its rate was not measured, and one below {:.0f}% may have been missed{}",

@@ -8,25 +8,23 @@
 #include <string>
 
 #include "harness/suite/executing/runner.h"
+#include "results/assessment/tally.h"
 #include "results/known_failures.h"
 
 namespace assay {
 
-struct FailureRate {
-  int64_t runs = 0, reproduced = 0;
-};
-FailureRate rate_from_value(const Value& value);  // of the schema failure-rate
+FailureTally rate_from_value(const Value& value);  // of the schema failure-rate
 
 // That a failure which is still there shows in none of so many runs. The measured rate is itself
 // uncertain, so this averages over its posterior from a uniform prior.
-double chance_of_missing(FailureRate measured, int64_t runs);
+double chance_of_missing(FailureTally measured, int64_t runs);
 
 struct RecurrenceOptions {
   TestSpec spec;
   std::string fingerprint;
   KnownFailures known;           // a run with any other failure does not count
   std::set<std::string> faults;  // the kinds that must take effect for a run to count
-  FailureRate measured;          // on builds that have the failure
+  FailureTally measured;         // on builds that have the failure
   std::optional<int> times;      // exactly so many runs, which measures the rate
   Jobs jobs;
 };
@@ -35,11 +33,10 @@ enum class Presence : uint8_t { kGone, kThere, kUndecided };
 
 struct Recurrence {
   Presence presence = Presence::kUndecided;
-  FailureRate counted;
-  FailureRate sample;  // those of them that say something about the rate
+  FailureTally counted;
+  FailureTally sample;  // those of them that say something about the rate
   int64_t uncounted = 0;
   std::string why_uncounted;  // of the last one
-  std::string example;        // the folder of a run that shows it
 };
 
 // An error means that a run could not be started.
@@ -47,6 +44,6 @@ Result<Recurrence> look_for_failure(const RecurrenceOptions& options, Executor& 
                                     Console& console);
 
 // "not seen in 14 runs; it showed in 4 of 10 before, so ..."
-std::string recurrence_text(const Recurrence& result, FailureRate measured);
+std::string recurrence_text(const Recurrence& result, FailureTally measured);
 
 }  // namespace assay

@@ -15,7 +15,7 @@ Verdict verdict_with(const std::string& check, Safety safety, int64_t kills = 1)
   return run;
 }
 
-Recurrence look(const std::function<std::optional<Verdict>()>& next, FailureRate rate = {10, 4}) {
+Recurrence look(const std::function<std::optional<Verdict>()>& next, FailureTally rate = {10, 4}) {
   ScriptedExecutor executor([&](const auto&, const auto&) { return next(); });
   Console console({.verbosity = -1});
   return *look_for_failure({.fingerprint = "bank", .faults = {"kill"}, .measured = rate}, executor,
@@ -45,8 +45,8 @@ TEST(Recurrence, TheStatedConfidenceHolds) {
   for (int failure = 0; failure < 2000; ++failure) {
     const uint64_t percent = 10 + rng.below(90);
     const auto shows = [&] { return rng.below(100) < percent; };
-    FailureRate rate;
-    for (; rate.runs < 10; ++rate.runs) rate.reproduced += shows();
+    FailureTally rate;
+    for (; rate.runs < 10; ++rate.runs) rate.same += shows();
     missed +=
         look([&] { return verdict_with("bank", shows() ? Safety::kInvalid : Safety::kValid); },
              rate)

@@ -7,7 +7,6 @@
 #include "checkers/history/rng.h"
 #include "harness/plan/plan.h"
 #include "nemesis/faults/thread_stall.h"
-#include "results/assessment/findings.h"
 #include "results/report/markup.h"
 
 namespace assay {
@@ -134,20 +133,20 @@ class Shrinker {
     });
     for (const Reproduction& candidate : screened) {
       const bool narrows = narrows_stalls(candidate);
-      if (candidate.reproduced == 0 || exceeds_original(candidate) ||
+      if (candidate.tally.same == 0 || exceeds_original(candidate) ||
           (candidate.faults > faults_max && !narrows))
         continue;
       // One run proves that a kind of fault is not needed, however rarely the rest suffices.
       if (exact_ || kinds_in(candidate) < kinds_in(accepted_.back())) return accept(candidate);
       const Reproduction repeated = measure({candidate.spec}, runs, "repeat").front();
       if (exceeds_original(repeated)) continue;
-      if (narrows && repeated.reproduced >= 2) return accept(repeated);
+      if (narrows && repeated.tally.same >= 2) return accept(repeated);
       // Well above one half, because the luckiest of many candidates gets through.
-      if (4 * repeated.reproduced >= 3 * runs && repeated.faults <= faults_max)
+      if (4 * repeated.tally.same >= 3 * runs && repeated.faults <= faults_max)
         return accept(repeated);
       // The deadline may have cut its repetitions short.
-      if (2 * repeated.reproduced >= repeated.runs && !runner_up_)
-        runner_up_ = repeated.runs > 0 ? repeated : candidate;
+      if (2 * repeated.tally.same >= repeated.tally.runs && !runner_up_)
+        runner_up_ = repeated.tally.runs > 0 ? repeated : candidate;
     }
   }
 
@@ -156,7 +155,7 @@ class Shrinker {
     TestSpec traced = accepted_.back().spec;
     traced.set["sim.trace"] = "true";
     result_.best = measure({traced}, 1, "trace").front();
-    if (result_.best.runs == 0) result_.best = accepted_.back();
+    if (result_.best.tally.runs == 0) result_.best = accepted_.back();
   }
 
   void confirm() {
@@ -166,7 +165,7 @@ class Shrinker {
       accepted_.push_back(*runner_up_);
     Reproduction& best = result_.best;
     best = accepted_.back();
-    best.runs = best.reproduced = 0;
+    best.tally = {.example = best.tally.example};
     // There is rarely time to step back through every accepted spec.
     const size_t simplest =
         std::ranges::find(accepted_, kinds_in(best), kinds_in) - accepted_.begin();
@@ -175,14 +174,14 @@ class Shrinker {
       Reproduction fresh = measure({accepted_[index].spec}, kConfirmationRuns, "confirm").front();
       if (index == 0 && !options_.changes_backend)
         std::tie(fresh.faults, fresh.length) = std::tie(accepted_[0].faults, accepted_[0].length);
-      if (fresh.example.empty()) fresh.example = accepted_[index].example;
-      if (!exceeds_original(fresh) && (fresh.is_confirmed() || fresh.reproduced > best.reproduced ||
-                                       (best.runs == 0 && fresh.runs > 0)))
+      if (fresh.tally.example.empty()) fresh.tally.example = accepted_[index].tally.example;
+      if (!exceeds_original(fresh) && (fresh.is_confirmed() || fresh.tally.same > best.tally.same ||
+                                       (best.tally.runs == 0 && fresh.tally.runs > 0)))
         best = fresh;
-      if (best.is_confirmed() || index == 0 || fresh.runs < kConfirmationRuns) return;
+      if (best.is_confirmed() || index == 0 || fresh.tally.runs < kConfirmationRuns) return;
       // Fewer kinds of fault, and the function of a race, are worth a lower rate.
       index = index > simplest ? (simplest + index) / 2 : index / 2;
-      if (best.reproduced > 0 &&
+      if (best.tally.same > 0 &&
           (index < simplest || stall_aim(accepted_[index]) != stall_aim(best)))
         return;
     }
@@ -208,29 +207,22 @@ class Shrinker {
     Console quiet({.verbosity = -1});
     if (const auto end = run_suite(suite, executor_, quiet); !end) error_ = end.error();
     for (const Reproduction& one : measured)
-      if (one.runs > 0 && !exact_)
+      if (one.tally.runs > 0 && !exact_)
         console_.note(
-            fmt::format("  {} of {}: {}", one.reproduced, one.runs, reproduction_size(one)));
+            fmt::format("  {} of {}: {}", one.tally.same, one.tally.runs, reproduction_size(one)));
     return measured;
   }
 
   void count(const RunAttempt& attempt, Reproduction& candidate) {
     if (attempt.outcome() == RunOutcome::kInterrupted) return;
-    ++result_.runs;
-    ++candidate.runs;
-    if (attempt.outcome() == RunOutcome::kFailed) {
-      ++result_.harness_failures;
-      console_.error(report::printable(attempt.reason));
-    }
+    const RunEvidence run = attempt.evidence();
+    result_.all.add(run, options_.fingerprint);
+    candidate.tally.add(run, options_.fingerprint);
+    if (attempt.outcome() == RunOutcome::kFailed) console_.error(report::printable(attempt.reason));
     int64_t faults = 0;
     if (const Value& kinds = attempt.printed["faults"]; kinds.is_object())
       for (const auto& [kind, counts] : kinds.as_object()) faults += counts.int_or("started", 0);
     candidate.faults = std::max(candidate.faults, faults);
-    if (is_violation(attempt.outcome()) && attempt.verdict &&
-        has_fingerprint(*attempt.verdict, options_.fingerprint)) {
-      ++candidate.reproduced;
-      candidate.example = attempt.run_folder;
-    }
   }
 
   const ShrinkOptions& options_;

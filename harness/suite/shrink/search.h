@@ -9,6 +9,7 @@
 #include "harness/console.h"
 #include "harness/suite/executing/runner.h"
 #include "harness/suite/shrink/candidates.h"
+#include "results/assessment/tally.h"
 
 namespace assay {
 
@@ -16,13 +17,13 @@ namespace assay {
 struct Reproduction {
   TestSpec spec;
   int64_t faults = 0;  // the most that one run injected
-  int runs = 0;
-  int reproduced = 0;
-  std::string example;  // the folder of a run that reproduced the failure
-  Nanos length = {};    // of the load, if faults have extended it
+  FailureTally tally;
+  Nanos length = {};  // of the load, if faults have extended it
 
   bool is_exact() const { return spec.backend == BackendKind::kSim; }
-  bool is_confirmed() const { return runs >= (is_exact() ? 1 : 4) && 2 * reproduced >= runs; }
+  bool is_confirmed() const {
+    return tally.runs >= (is_exact() ? 1 : 4) && 2 * tally.same >= tally.runs;
+  }
 };
 
 struct ShrinkOptions {
@@ -36,8 +37,7 @@ struct ShrinkOptions {
 
 struct ShrinkResult {
   Reproduction best;  // counts only confirmation runs
-  int runs = 0;
-  int harness_failures = 0;  // these count as runs that did not reproduce
+  FailureTally all;
 };
 
 // Returns the best spec so far when interrupted. An error means that a run could not be started.

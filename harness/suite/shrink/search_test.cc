@@ -79,7 +79,7 @@ TEST(Shrink, KeepsOnlyWhatTheSameFailureNeeds) {
   EXPECT_EQ(result.best.spec.concurrency, 2);
   EXPECT_EQ(result.best.spec.keys, 1);
   EXPECT_EQ(result.best.spec.time_limit, seconds(1));
-  EXPECT_EQ(result.best.reproduced, 12);
+  EXPECT_EQ(result.best.tally.same, 12);
 }
 
 TEST(Shrink, TriesTheRegisterWorkload) {
@@ -133,7 +133,7 @@ TEST(Shrink, KeepsFewerKindsOfFaultThatReproduceLessOften) {
              (kinds.size() == 3 || (kinds == needed && ++runs % 3 == 2));
     });
     EXPECT_EQ(fault_kinds(result.best.spec), needed);
-    EXPECT_EQ(result.best.reproduced, 4);
+    EXPECT_EQ(result.best.tally.same, 4);
   }
 }
 
