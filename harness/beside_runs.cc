@@ -16,8 +16,10 @@ namespace {
 // Hard links, because a suite may prune one folder and keep the other.
 void share_logs(const Plan& plan, const RunFolder& from, const RunFolder& to) {
   namespace fs = std::filesystem;
+  std::error_code ignored;
+  fs::create_hard_link(from.log_path(), to.log_path(), ignored);
   for (const NodeInfo& node : plan.layout.nodes) {
-    std::error_code error, ignored;
+    std::error_code error;
     for (fs::directory_iterator entry(from.node_path(node.name), error), end;
          !error && entry != end; entry.increment(error))
       if (entry->path().extension() == ".log" && to.make_node_folder(node.name))

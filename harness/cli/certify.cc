@@ -11,6 +11,7 @@
 #include "harness/plan/describe.h"
 #include "harness/plan/piped_program.h"
 #include "harness/signal_flag.h"
+#include "harness/suite/rounds.h"
 #include "targets/api/target.h"
 
 namespace assay {
@@ -132,13 +133,13 @@ Result<CertifyRequest> request_of(const CertifyArgs& args) {
   }
   if (!args.hosts.empty()) {
     if (auto set = set_option(spec, "hosts", args.hosts); !set) return set.error();
-    if (args.jobs > 1)
-      return input_error("--hosts requires --jobs 1 because runs share the hosts' network, found " +
-                         std::to_string(args.jobs));
     request.hosts = spec.hosts;
   }
   request.bin_dir = args.bin_dir.empty() ? own_folder() : args.bin_dir;
   request.bin_dir = std::filesystem::absolute(request.bin_dir).lexically_normal().string();
+  if (args.jobs > 1 && !request.hosts.empty())
+    if (const auto [most, limit] = clusters_on_hosts(request); args.jobs > most)
+      return input_error(fmt::format("--jobs: expected at most {} with these --hosts, found {} ({})", most, args.jobs, limit));
   return request;
 }
 

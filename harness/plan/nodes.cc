@@ -31,10 +31,21 @@ Result<void> plan_hosts(Plan& plan) {
                                  .name = wanted > known ? fmt::format("n{}", i + 1) : host.name,
                                  .address = host.address});
   }
+  if (const std::string why = plan.obstacle_to_host_slots();
+      plan.spec.host_slot > 0 && !why.empty())
+    return input_error("--host-slot: " + why);
   return plan.target->daemons()->fits(wanted);
 }
 
 }  // namespace
+
+std::string ClusterPlan::obstacle_to_host_slots() const {
+  if (!target->daemons()->can_share_hosts())
+    return fmt::format(R"({} may use ports of its own; a description can say "shares_hosts")",
+                       target->name());
+  if (spec.base_port) return "--base-port chooses other ports than those of a slot";
+  return shares_hosts() ? "there are fewer hosts than nodes" : "";
+}
 
 Result<void> plan_nodes(Plan& plan) {
   const Daemons* daemons = plan.target->daemons();
@@ -53,6 +64,7 @@ Result<void> plan_nodes(Plan& plan) {
     plan.spec.nodes = all;
   }
   if (!plan.spec.hosts.empty()) return plan_hosts(plan);
+  if (plan.spec.host_slot > 0) return input_error("--host-slot needs --hosts");
   if (const int running = static_cast<int>(plan.layout.nodes.size()); running > 0) {
     if (plan.spec.nodes.value_or(running) != running) {
       return input_error("--nodes: expected " + std::to_string(running) +

@@ -75,6 +75,7 @@ struct ClusterPlan {
   bool is_simulated() const { return spec.backend == BackendKind::kSim; }
   bool in_private_net() const { return !is_simulated() && hosts.empty() && spec.net == NetMode::kPrivate; }
   // A store with groups may have more nodes than there are hosts, which then take them in turn.
+  std::string obstacle_to_host_slots() const;  // empty: other runs can use its hosts meanwhile
   bool shares_hosts() const { return !hosts.empty() && hosts.size() < layout.nodes.size(); }
   // Its nodes have addresses of their own, and links that carry packets.
   bool has_packets() const { return (!hosts.empty() && !shares_hosts()) || in_private_net(); }

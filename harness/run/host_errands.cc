@@ -5,6 +5,7 @@
 #include "checkers/history/formatting.h"
 #include "harness/run/real_loop.h"
 #include "harness/signal_flag.h"
+#include "targets/agent/host_slot.h"
 #include "targets/agent/pack.h"
 #include "targets/agent/process/child.h"
 #include "targets/agent/protocol.h"
@@ -127,8 +128,9 @@ Result<void> wait_for_hosts(const TestSpec& spec, Nanos patience,
   std::vector<host_errands::Errand> errands;
   for (const Host& host : *hosts)
     if (std::ssize(errands) < spec.nodes.value_or(INT32_MAX))
-      errands.push_back({host, fmt::format("! grep -q '@{}$' /proc/net/unix || ! echo '{}'",
-                                           agent::kHostName, agent::kHostIsUsed)});
+      errands.push_back({host, fmt::format("! grep -qE '@({})$' /proc/net/unix || ! echo '{}'",
+                                           fmt::join(agent::HostSlot{spec.host_slot}.names(), "|"),
+                                           agent::kHostIsUsed)});
   for (RealLoop clock;;) {
     const Nanos next = clock.now() + seconds(2);
     run_errands(errands, host_errands::kAskPatience, interrupted);

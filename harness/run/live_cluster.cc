@@ -60,7 +60,11 @@ void LiveCluster::observe(const Layout& layout) {
 
 void LiveCluster::start_daemons(Callback<void> done) {
   observer_->forget();
-  observer_->start(kStatusInterval);
+  // Sampling is half of what an idle cluster costs, so a store that elects slowly is asked less
+  // often.
+  const Nanos in_step = std::clamp(plan_.target->claims().election_timeout_min / 2, kStatusInterval,
+                                   kStatusInterval * 2);
+  observer_->start(plan_.spec.measure || !plan_.spec.require.empty() ? kStatusInterval : in_step);
   await_readiness({loop_, plan_, folder_, *observer_, nodes_.get(), events_.is_abandoned,
                    std::move(done), [this](const std::string& what) { console_.note(what); }});
 }

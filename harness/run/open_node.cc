@@ -48,6 +48,7 @@ void open_there(RealLoop& loop, const ClusterPlan& plan, const RunFolder& folder
                             .programs = programs_of(plan),
                             .agent_log = folder.node_path(node.name) + "/agent.log",
                             .is_guest = node.index >= std::ssize(plan.hosts),
+                            .slot = plan.spec.host_slot,
                             .on_connection = std::bind_front(hooks.connection, node.index)};
   options.host.name = node.name;
   if (plan.spec.soak) options.host.grace = kSoakGrace;

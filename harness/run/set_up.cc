@@ -17,6 +17,7 @@
 #include "harness/run/real_loop.h"
 #include "nemesis/networks.h"
 #include "nemesis/selection.h"
+#include "targets/agent/host_slot.h"
 #include "targets/backends/process/agent_links.h"
 #include "targets/backends/process/proxy/link_proxies.h"
 #include "targets/agent/held_name.h"
@@ -79,7 +80,7 @@ Result<int> free_ports(int count, std::optional<int> wanted) {
 Result<void> lay_out(ClusterPlan& plan, const RunFolder& folder) {
   const bool remote = !plan.hosts.empty();
   const bool host = !remote && !plan.in_private_net();
-  int base = remote ? plan.spec.base_port.value_or(kClientPort) : kClientPort;
+  int base = remote ? plan.spec.base_port.value_or(agent::HostSlot{plan.spec.host_slot}.first_port()) : kClientPort;
   if (host) {
     auto found = free_ports(plan.target->daemons()->ports() * static_cast<int>(plan.layout.nodes.size()), plan.spec.base_port);
     if (!found) return found.error();

@@ -4,6 +4,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/words.h"
+#include "harness/plan/plan.h"
 #include "harness/suite/executing/machine_load.h"
 #include "harness/suite/planning/follow_ups.h"
 #include "harness/suite/planning/priorities.h"
@@ -229,10 +230,11 @@ class RoundRunner {
         "with --shard",
         format_duration(rounded_up(total)), format_duration(budget_),
         options_.max_time != kNever ? "raise --max-time"
-        : !request_.hosts.empty()   ? "lower the store's election timeout"
-        : !jobs_.by_load            ? "leave out --jobs"
-        : executor_.has_room()      ? "lower the store's election timeout"
-                                    : "use more cores"));
+        : !request_.hosts.empty() && executor_.has_room()
+            ? "let the hosts carry more clusters (docs/ssh.md)"
+        : !jobs_.by_load       ? "leave out --jobs"
+        : executor_.has_room() ? "lower the store's election timeout"
+                               : "use more cores"));
   }
 
   // The first workload's record comes last, so that --resume repeats a run that lacks one.
@@ -506,10 +508,24 @@ class RoundRunner {
 
 }  // namespace
 
+HostCapacity clusters_on_hosts(const CertifyRequest& request) {
+  TestSpec spec = target_spec(request);
+  for (const ProfileCase& entry : request.profile.cases)
+    if (entry.spec.base_port) spec.base_port = entry.spec.base_port;
+  const auto plan = make_trial_plan(spec);
+  if (!plan) return {1, plan.error().message};
+  if (std::string why = plan->obstacle_to_host_slots(); !why.empty()) return {1, std::move(why)};
+  return {plan->hosts.front().clusters, fmt::format(R"(raise "clusters" in {})", request.hosts)};
+}
+
 Jobs suite_jobs(const CertifyRequest& request, int wanted) {
-  if (!request.hosts.empty()) return 1;  // concurrent runs would cut each other's links
-  if (wanted > 0) return wanted;
-  return Jobs::automatic(request.backend, request.profile.jobs_per_core);
+  Jobs jobs =
+      wanted > 0 ? Jobs(wanted) : Jobs::automatic(request.backend, request.profile.jobs_per_core);
+  if (request.hosts.empty()) return jobs;
+  const int most = clusters_on_hosts(request).most;
+  jobs.most = wanted > 0 ? std::min(wanted, most) : most;
+  jobs.by_load = wanted == 0 && most > 1;
+  return jobs;
 }
 
 // A shard cannot know what evidence the others will have.

@@ -40,6 +40,13 @@ struct RoundsResult {
   std::optional<std::set<std::string>> tracer_crashes;
 };
 
+// How many runs the request's SSH hosts take at once.
+struct HostCapacity {
+  int most = 1;
+  std::string limit;  // why no more, or how to allow more
+};
+HostCapacity clusters_on_hosts(const CertifyRequest& request);
+
 // How many test cases run at once. `wanted` is as RoundsOptions::jobs.
 Jobs suite_jobs(const CertifyRequest& request, int wanted);
 

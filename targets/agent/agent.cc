@@ -50,11 +50,12 @@ Agent::Agent(AgentOptions options)
       out_flags_(STDOUT_FILENO),
       out_(STDOUT_FILENO),
       in_(kMaxRequestBytes),
-      firewall_({options_.run, options_.node, options_.skip.contains("rule")}),
+      firewall_({options_.run, options_.node, options_.skip.contains("rule"), options_.slot}),
       delays_(loop_, {.run = options_.run,
                       .node = options_.node,
                       .fresh_network = options_.own_network,
                       .skip_rules = options_.skip.contains("rule"),
+                      .slot = options_.slot,
                       .on_held =
                           [this](const std::string& from, Nanos held) {
                             emit({{"event", "held"}, {"from", from}, {"us", held.count / 1'000}});
@@ -63,7 +64,7 @@ Agent::Agent(AgentOptions options)
                           [this](const std::string& why) {
                             emit({{"event", "undelayed"}, {"why", "packet queue helper: " + why}});
                           }}),
-      disconnects_(loop_, options_.skip.contains("rule")),
+      disconnects_(loop_, options_.skip.contains("rule"), options_.slot),
       commands_(loop_),
       tracer_(loop_, [this](const json& line) { emit(line); }),
       daemons_(loop_, {.run = options_.run,
@@ -134,14 +135,13 @@ Result<void> Agent::set_up() {
   }
   if (options_.alone) {
     // The agent of a run that has just broken heals for a moment.
-    for (int looks = 0; !hold_name(kHostName); ++looks) {
-      if (looks == 300) return environment_error(kHostIsUsed);
-      usleep(10'000);
-    }
+    for (int looks = 0; const std::string& name : options_.slot.names())
+      for (; !hold_name(name); usleep(10'000))
+        if (++looks == 300) return environment_error(kHostIsUsed);
     if (!options_.data_folder.empty())
-      tidy_up_behind_others(options_.data_folder, options_.run, options_.node);
+      tidy_up_behind_others(options_.data_folder, options_.run, options_.node, options_.slot);
   }
-  if (options_.guest && !options_.data_folder.empty()) note_use(options_.data_folder, options_.run, options_.node);
+  if (options_.guest && !options_.data_folder.empty()) note_use(options_.data_folder, options_.run, options_.node, options_.slot);
   hello_ = {{"hello", kHello},
             {"protocol", kProtocol},
             {"version", ASSAY_VERSION},

@@ -42,6 +42,7 @@ struct AgentOptions {
   bool guest = false;          // --guest
   bool beat = true;            // --no-beat: do not end for lack of input; for debuggers
   std::set<std::string> skip;  // self-test switches, see kSkipVariable
+  HostSlot slot;               // --slot
 };
 
 class Agent {

@@ -19,7 +19,7 @@
 namespace assay::agent {
 namespace {
 
-constexpr const char* kNote = "/.used-by";  // the host's line, the run's, the node's
+constexpr const char* kNote = "/.used-by";  // the host's line, the run's, the node's, the slot's
 constexpr int kLooks = 400;                 // 10 ms each
 
 std::string this_host() {
@@ -46,19 +46,21 @@ std::vector<UsedFolder> used_folders_in(const std::string& folder) {
     UsedFolder used{.path = folder + "/" + entry->d_name};
     std::istringstream note(text_in(used.path + kNote));
     if (std::getline(note, used.host) && std::getline(note, used.run) &&
-        std::getline(note, used.node))
+        std::getline(note, used.node)) {
+      note >> used.slot.number;
       found.push_back(std::move(used));
+    }
   }
   closedir(dir);
   return found;
 }
 
 void tidy_up_behind_others(const std::string& folder, const std::string& run,
-                           const std::string& node) {
+                           const std::string& node, HostSlot slot) {
   const std::string host = this_host();
   std::map<pid_t, std::string> tidying;
   for (const UsedFolder& used : used_folders_in(folder + "/..")) {
-    if (used.host != host || (used.run == run && used.node == node)) continue;
+    if (used.host != host || !slot.succeeds(used.slot) || (used.run == run && used.node == node)) continue;
     if (const auto agent = start_tidying(used)) tidying[*agent] = used.path;
   }
   for (int looks = 0; !tidying.empty(); ++looks) {
@@ -71,12 +73,12 @@ void tidy_up_behind_others(const std::string& folder, const std::string& run,
     });
     usleep(10'000);
   }
-  note_use(folder, run, node);
+  note_use(folder, run, node, slot);
 }
 
-void note_use(const std::string& folder, const std::string& run, const std::string& node) {
+void note_use(const std::string& folder, const std::string& run, const std::string& node, HostSlot slot) {
   const int note = open((folder + kNote).c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-  const std::string text = this_host() + "\n" + run + "\n" + node + "\n";
+  const std::string text = this_host() + "\n" + run + "\n" + node + "\n" + std::to_string(slot.number) + "\n";
   if (note >= 0 && write(note, text.data(), text.size()) < 0) unlink((folder + kNote).c_str());
   if (note >= 0) close(note);
 }

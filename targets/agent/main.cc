@@ -20,6 +20,7 @@ constexpr char kUsage[] =
     "  --own-net    run in a new network namespace\n"
     "  --no-links   disable network faults and leave the host's firewall rules alone\n"
     "  --alone      exit if another agent with --alone runs in this network namespace\n"
+    "  --slot N     share the host with the runs of other slots, and spare their ports\n"
     "  --guest      run beside such an agent; the next one removes what this one leaves\n"
     "  --no-beat    do not exit after 5 s without a heartbeat (for debuggers)\n"
     "  --pack DIR logs|all FOLDER...  only write DIR as a gzipped tar archive; its FOLDERs if all\n"
@@ -64,6 +65,8 @@ int main(int argc, char** argv) {
       options.beat = false;
     else if (flag == "--data" && i + 1 < argc)
       options.data_folder = argv[++i];
+    else if (flag == "--slot" && i + 1 < argc)
+      options.slot.number = std::clamp(atoi(argv[++i]), 0, kHostSlots);
     else if (flag == "--log" && i + 1 < argc)
       options.log_path = argv[++i];
     else

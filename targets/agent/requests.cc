@@ -34,11 +34,11 @@ size_t bytes_of(const json& request, const char* key, size_t limit) {
       std::clamp<int64_t>(request.value(key, int64_t(limit)), 0, int64_t(limit)));
 }
 
-// To the discard port: only the rules on its way care about it. Datagrams, or attempts to connect
+// To a port without a listener: only the rules on its way care about it. Datagrams, or attempts to connect
 // that are given up at once.
-void send_probes(const std::string& address, bool tcp, int64_t count, size_t bytes) {
-  sockaddr_in v4{.sin_family = AF_INET, .sin_port = htons(9)};
-  sockaddr_in6 v6{.sin6_family = AF_INET6, .sin6_port = htons(9)};
+void send_probes(const std::string& address, uint16_t port, bool tcp, int64_t count, size_t bytes) {
+  sockaddr_in v4{.sin_family = AF_INET, .sin_port = htons(port)};
+  sockaddr_in6 v6{.sin6_family = AF_INET6, .sin6_port = htons(port)};
   const bool is_v4 = inet_pton(AF_INET, address.c_str(), &v4.sin_addr) == 1;
   if (!is_v4 && inet_pton(AF_INET6, address.c_str(), &v6.sin6_addr) != 1) return;
   const auto* to =
@@ -280,7 +280,7 @@ void Agent::do_heal(Request, const Responder& responder) {
 }
 
 void Agent::do_backoff(Request, const Responder& responder) {
-  responder.ok({{"left_ms", tcp_backoffs_ms()}});
+  responder.ok({{"left_ms", tcp_backoffs_ms(options_.slot)}});
 }
 
 void Agent::do_delay(Request request, const Responder& responder) {
@@ -391,7 +391,7 @@ void Agent::do_probe(Request request, const Responder& responder) {
     if (!normal_address(address)) return responder.fail("not an address: \"" + address + "\"");
     // One that cannot be sent now is as good as lost: the asker asks again.
     send_probes(
-        address, request.value("tcp", false),
+        address, static_cast<uint16_t>(options_.slot.probe_port()), request.value("tcp", false),
         std::clamp<int64_t>(request.value("count", int64_t{1}), 0, 1'000),
         static_cast<size_t>(std::clamp<int64_t>(request.value("bytes", int64_t{5}), 1, 1'400)));
   }

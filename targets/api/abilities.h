@@ -39,6 +39,9 @@ class Daemons {
   virtual std::optional<Nanos> restart_delay(int /*node*/, int /*code*/) const { return {}; }
   // How many consecutive ports a node needs, from its client port on.
   virtual int ports() const { return 2; }
+  // Whether it uses no other ports and touches nothing else of a host, so that clusters can share
+  // one.
+  virtual bool can_share_hosts() const { return false; }
   // Why its nodes cannot each be told another address of a peer (Layout::routes); empty: they can.
   virtual std::string no_routes() const { return "its peer addresses cannot be set per node"; }
   // The name of the daemon's program if the simulator contains it; otherwise empty.

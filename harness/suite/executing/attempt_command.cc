@@ -107,6 +107,8 @@ Result<AttemptCommand> AttemptCommand::run(const TestCase& test_case, const RunA
     }
   }
 
+  if (const int slot = test_case.spec.host_slot; slot > 0)
+    arguments.push_back(fmt::format("--host-slot={}", slot));
   arguments.insert(arguments.begin(), "run");
   arguments.insert(arguments.end(), {"--json", "-q"});
   return AttemptCommand{std::move(arguments), test_case, attempt};

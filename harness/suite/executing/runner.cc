@@ -162,8 +162,17 @@ class SuiteRunner {
     return index.has_value();
   }
 
+  int free_host_slot() const {
+    const auto slot_of = [](const auto& run) { return run.second.test_case.spec.host_slot; };
+    int slot = 1;
+    while (std::ranges::count(running_, slot, slot_of) > 0) ++slot;
+    return slot;
+  }
+
   void begin(size_t index) {
-    const TestCase test_case = options_.test_case(index);
+    TestCase test_case = options_.test_case(index);
+    if (!test_case.spec.hosts.empty() && options_.jobs.most > 1)
+      test_case.spec.host_slot = free_host_slot();
     const auto previous = options_.previous ? options_.previous(index) : std::nullopt;
     if (!previous) return start(test_case, {.test_case = index});
     if (needs_recheck(*previous)) return recheck(test_case, *previous);

@@ -55,6 +55,21 @@ TEST_F(SuiteRunnerTest, RetriesAVacuousRunForLongerAndReportsEveryAttempt) {
   EXPECT_EQ(started_.back().spec.time_limit, test_case_.spec.time_limit * 3);
 }
 
+TEST_F(SuiteRunnerTest, RunsThatShareHostsGetSlotsOfTheirOwn) {
+  const auto slots = [this](int jobs) {
+    options_ = {.size = 3, .jobs = jobs};
+    run({});
+    std::multiset<int> taken;
+    for (const TestCase& one : started_) taken.insert(one.spec.host_slot);
+    return taken;
+  };
+  EXPECT_THAT(slots(3), ElementsAre(0, 0, 0));
+  test_case_.spec.hosts = "hosts.json";
+  EXPECT_THAT(slots(1), ElementsAre(0, 0, 0));
+  EXPECT_THAT(slots(3), ElementsAre(1, 2, 3));
+  EXPECT_EQ(*slots(2).rbegin(), 2);
+}
+
 TEST_F(SuiteRunnerTest, NeverRetriesAViolation) {
   options_.lacks_evidence = [](const RunAttempt&) { return true; };
   EXPECT_THAT(run({invalid_}), ElementsAre("invalid"));

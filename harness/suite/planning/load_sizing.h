@@ -16,10 +16,11 @@ class LoadSizing {
   };
   explicit LoadSizing(Options options) : options_(options) {}
 
-  // Takes a run whose load was not lowered.
-  void measure(const RunAttempt& attempt, Nanos expected);
-  // False if the load stays as it is.
-  bool lower(TestSpec& spec) const;
+  // `cost` is what lower() has said of the run.
+  void measure(const RunAttempt& attempt, Nanos expected, double cost = 1);
+  // Returns the share of its CPU time that the run will still take, or 0 if that is unknown. Until
+  // a run has been measured, the store counts as a typical one.
+  double lower(TestSpec& spec) const;
   // What the runs get on average, if they start as the machine's load allows.
   double usable_cores() const;
 
@@ -28,6 +29,7 @@ class LoadSizing {
 
   Options options_;
   double cpu_seconds_ = 0, run_seconds_ = 0, expected_seconds_ = 0, operations_ = 0;
+  double full_cpu_seconds_ = 0;  // that the same runs would have taken at the profile's load
 };
 
 }  // namespace assay

@@ -91,7 +91,7 @@ TestCase RoundPlan::sized_case(size_t index, Nanos now) {
   const RoundTime& time = options_.time;
   if (time.budget == kNever || !is_sized(cell)) return sized;
   TestSpec& spec = sized.spec;
-  if (sizing_.lower(spec)) lowered_.insert(index);
+  costs_[index] = sizing_.lower(spec);
   // No run takes the time of many others. Its last fault and its audit need time of their own.
   Nanos overtime = std::max(time.budget / kOvertimesPerBudget, cell.duration - spec.time_limit);
   // There are several for each action, and on a slow store their repetitions would leave no time
@@ -106,8 +106,8 @@ TestCase RoundPlan::sized_case(size_t index, Nanos now) {
 
 void RoundPlan::attempt_ended(const RunAttempt& attempt) {
   const SuiteCell& cell = suite_.cells[attempt.test_case];
-  if (is_sized(cell) && !lowered_.contains(attempt.test_case))
-    sizing_.measure(attempt, cell.duration);
+  if (const auto cost = costs_.find(attempt.test_case); cost != costs_.end())
+    sizing_.measure(attempt, cell.duration, cost->second);
   unpack(attempt.test_case);
   for (const size_t index : cells_beside(attempt.test_case)) unpack(index);
   update_required();

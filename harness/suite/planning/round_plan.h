@@ -55,7 +55,8 @@ class RoundPlan {
   LoadSizing& sizing_;
   Schedule schedule_;
   std::set<size_t> promised_;  // begun in an earlier session, or called for by a failure
-  std::set<size_t> required_, lowered_;
+  std::set<size_t> required_;
+  std::map<size_t, double> costs_;  // of the runs that were sized, as LoadSizing has them
   std::set<size_t> enqueued_, unpacked_;
   std::set<size_t> spare_;  // members of valid packs: they run only if evidence is missing
 };

@@ -234,6 +234,20 @@ TEST(Schedule, TheEstimateCountsOnNoMoreRunsAtATimeThanTheCoresCanServe) {
   EXPECT_EQ(time_left(40), seconds(160));
 }
 
+TEST(LoadSizing, TakesAnUnmeasuredStoreForATypicalOne) {
+  const auto idle_rate = [](const LoadSizing& sizing) {
+    TestSpec spec{.rate = 300};
+    sizing.lower(spec);
+    return spec.idle_rate;
+  };
+  EXPECT_EQ(idle_rate(LoadSizing({16, 96, seconds(300), seconds(2400)})), 0);
+  EXPECT_EQ(idle_rate(LoadSizing({2, 12, seconds(300), seconds(30)})), 0);
+  LoadSizing sizing({2, 12, seconds(300), seconds(2400)});
+  EXPECT_EQ(idle_rate(sizing), 40);
+  sizing.measure({.verdict = Verdict{}, .took = seconds(20), .cpu = seconds(1)}, seconds(20), 0.65);
+  EXPECT_EQ(idle_rate(sizing), 0);
+}
+
 TEST(LoadSizing, LowersTheLoadOnlyAsFarAsTheMachineNeeds) {
   const auto rates = [](int64_t cpu_seconds, double cores, int jobs,
                         TestSpec spec = {.rate = 300}) {

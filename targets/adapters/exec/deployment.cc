@@ -89,6 +89,8 @@ std::string Deployment::no_routes() const {
 
 int Deployment::ports() const { return Daemons::ports() + static_cast<int>(d_->ports.size()); }
 
+bool Deployment::can_share_hosts() const { return d_->shares_hosts; }
+
 Result<void> Deployment::check_settings() const {
   for (const auto& [option, value] : settings_) {
     const auto allowed = d_->option_values.find(option);

@@ -22,6 +22,7 @@ class Deployment : public Target, public Daemons, public NodeCommands, public In
 
   std::string no_routes() const override;
   int ports() const override;
+  bool can_share_hosts() const override;
   Result<void> place(NodePlacement placement) override;
   Result<DaemonSpec> daemon(const Layout& layout, const NodeInfo& node) const override;
   std::vector<CommandSpec> preparations(const Layout& layout, const NodeInfo& node) const override;

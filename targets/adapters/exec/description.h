@@ -82,6 +82,7 @@ struct Description {
   std::string endpoints;             // if not empty once filled, the cluster runs already
   std::string user;
   std::vector<std::string> ports;
+  bool shares_hosts = false;
   std::vector<ConfigFile> files;
   std::vector<RequiredFile> required;
   std::vector<std::string> scratch;  // Target::scratch_files

@@ -94,6 +94,7 @@ static std::string cluster_members() {
   return std::string(kNodeMembers) + R"json(,
     "nodes_max": {"description": "the largest cluster that it can form", "type": "integer", "minimum": 1},
     "ports": {"description": "names for {port:NAME}", "type": "array", "maxItems": 16, "items": {"type": "string"}},
+    "shares_hosts": {"description": "a node listens only on the ports that Assay gives it, and no command touches anything else of its host, so that several clusters can share SSH hosts", "type": "boolean"},
     "groups": {
       "description": "kinds of node, such as shards and routers; a group may also replace the members from image to diagnose",
       "type": "object",

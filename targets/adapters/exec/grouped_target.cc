@@ -91,6 +91,7 @@ class GroupedTarget final : public Target, Daemons, NodeCommands, Installation, 
     return at(node).daemons()->restart_delay(node, code);
   }
   int ports() const override { return main().daemons()->ports(); }
+  bool can_share_hosts() const override { return main().daemons()->can_share_hosts(); }
   std::string no_routes() const override {
     return "traffic to client ports would bypass the proxies between its groups";
   }

@@ -78,6 +78,7 @@ void read_deployment(DescriptionReader& in, const Value& json, Description& d) {
     in.ports.emplace_back(port.as_text());
   }
   d.ports = in.ports;
+  d.shares_hosts = json.bool_or("shares_hosts", false);
   for (const auto& daemon : json_members(json["daemons"])) {
     const std::string name(daemon.first.text());
     in.word(name, {"daemons", name}, true);

@@ -67,6 +67,9 @@ std::string Delays::chain_commands(uint16_t queue,
   char mark[32];
   snprintf(mark, sizeof mark, "0x%x", kDuplicateMark);
   std::string commands = ":" + chain_ + " - [0:0]\n";
+  for (const auto [first, last] : options_.slot.ports_of_others())
+    for (const char* end : {"tcp --sport ", "tcp --dport ", "udp --sport ", "udp --dport "})
+      commands += "-A " + chain_ + " -p " + end + std::to_string(first) + ":" + std::to_string(last) + " -j RETURN\n";
   for (const auto& [address, how] : from) {
     commands += "-A " + chain_ + " -s " + address + " -m mark ! --mark " + mark +
                 " -j NFQUEUE --queue-num " + std::to_string(queue) + " --queue-bypass\n";
@@ -128,7 +131,7 @@ Result<void> Delays::verify() const {
       "-j NFQUEUE --queue-num " + std::to_string(program_.queue) + " --queue-bypass";
   for (const std::string& rule : *listed) {
     jump |= rule == "-A INPUT -j " + chain_;
-    if (!rule.starts_with("-A " + chain_ + " ")) continue;
+    if (!rule.starts_with("-A " + chain_ + " ") || rule.ends_with(" -j RETURN")) continue;
     ++ours;
     std::erase_if(missing, [&](const auto& link) {
       return rule.find(" -s " + link.first + "/32 ") != std::string::npos &&

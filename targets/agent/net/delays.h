@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "checkers/history/error.h"
+#include "targets/agent/host_slot.h"
 #include "targets/api/link_delay.h"
 #include "targets/agent/process/child.h"
 #include "targets/agent/net/delay_program.h"
@@ -31,6 +32,7 @@ struct DelaysOptions {
   std::string run, node;       // the label
   bool fresh_network = false;  // nobody was here before
   bool skip_rules = false;     // self-test: install nothing, and say nothing
+  HostSlot slot;
   // The first packet of a link has been let go, having been held so long.
   std::function<void(const std::string& from, Nanos held)> on_held;
   // The program ended without being asked to: nothing is slow any more.

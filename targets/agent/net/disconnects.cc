@@ -40,8 +40,12 @@ Result<void> Disconnects::probe() {
 Result<void> Disconnects::strike() {
   for (auto& [peer, count] : destroyed_) {
     if (skip_) continue;
-    const auto done = run_tool({tool_, "-H", "-n", "-t", "-K", "dst",
-                                peer.find(':') == std::string::npos ? peer : "[" + peer + "]"});
+    std::vector<std::string> argv{tool_, "-H", "-n", "-t", "-K", "dst",
+                                  peer.find(':') == std::string::npos ? peer : "[" + peer + "]"};
+    for (const auto [first, last] : slot_.ports_of_others())
+      for (const char* end : {"sport", "dport"})
+        argv.insert(argv.end(), {"and", "(", end, "<", ":" + std::to_string(first), "or", end, ">", ":" + std::to_string(last), ")"});
+    const auto done = run_tool(argv);
     if (!done) return done.error();
     count += static_cast<uint64_t>(std::count(done->out.begin(), done->out.end(), '\n'));
   }

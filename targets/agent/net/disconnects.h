@@ -11,6 +11,7 @@
 
 #include "checkers/history/error.h"
 #include "checkers/history/time.h"
+#include "targets/agent/host_slot.h"
 #include "targets/agent/poll_loop.h"
 
 namespace assay::agent {
@@ -18,7 +19,7 @@ namespace assay::agent {
 class Disconnects {
  public:
   // skip: self-test: destroy nothing, and say nothing.
-  Disconnects(PollLoop& loop, bool skip) : loop_(loop), skip_(skip) {}
+  Disconnects(PollLoop& loop, bool skip, HostSlot slot) : loop_(loop), skip_(skip), slot_(slot) {}
 
   // Destroys a socket of its own. An error says why connections cannot be destroyed here.
   Result<void> probe();
@@ -36,6 +37,7 @@ class Disconnects {
 
   PollLoop& loop_;
   bool skip_;
+  HostSlot slot_;
   std::string tool_;
   std::map<std::string, uint64_t> destroyed_;  // of each peer
   uint64_t turn_ = 0;                          // repetitions of an earlier one end

@@ -38,7 +38,7 @@ void read_elements(const json& listing, std::map<std::string, uint64_t>& out) {
 constexpr int kTcpWordsMin = 5, kTcpWordsMax = 15;
 
 // Our two drops, the accepts before them, and the chain that hangs them into the kernel's input hook.
-bool has_drops(const json& listing, bool acks_pass) {
+bool has_drops(const json& listing, bool acks_pass, int sparing) {
   bool hooked = false;
   int drops = 0, accepts = 0;
   for (const json& item : listing.at("nftables")) {
@@ -48,7 +48,7 @@ bool has_drops(const json& listing, bool acks_pass) {
     drops += item["rule"].at("expr").back().contains("drop");
     accepts += item["rule"].at("expr").back().contains("accept");
   }
-  return hooked && drops == 2 && accepts == (acks_pass ? 2 * (kTcpWordsMax - kTcpWordsMin + 1) : 0);
+  return hooked && drops == 2 && accepts == sparing + (acks_pass ? 2 * (kTcpWordsMax - kTcpWordsMin + 1) : 0);
 }
 
 // The kinds of link fault that are rules, in the order of their chains; a kind's number is the
@@ -138,10 +138,19 @@ std::string Firewall::table_commands() const {
          " input { type filter hook input priority -300; policy accept; }; ";
 }
 
+std::vector<std::string> Firewall::sparing_rules() const {
+  std::vector<std::string> rules;
+  for (const auto [first, last] : options_.slot.ports_of_others())
+    for (const char* end : {"th sport ", "th dport "})
+      rules.push_back(end + std::to_string(first) + "-" + std::to_string(last) + " accept; ");
+  return rules;
+}
+
 // nft cannot subtract, so each length of the header gets a rule that matches packets of no more.
 std::string Firewall::cut_rules(bool acks_pass) const {
   const std::string add = "add rule " + table_ + " input ";
   std::string commands = "flush chain " + table_ + " input; ";
+  for (const std::string& rule : sparing_rules()) commands += add + rule;
   for (int words = kTcpWordsMin; acks_pass && words <= kTcpWordsMax; ++words) {
     const std::string bare = " tcp doff " + std::to_string(words) + " accept; ";
     commands += add + "ip length " + std::to_string(20 + 4 * words) + bare;
@@ -190,7 +199,7 @@ Result<void> Firewall::verify() const {
       if (elements.erase(address) == 0)
         return environment_error("the rule for " + address + " is missing");
     }
-    if (!has_drops(listing, acks_pass_)) return environment_error("the rule is missing");
+    if (!has_drops(listing, acks_pass_, static_cast<int>(sparing_rules().size()))) return environment_error("the rule is missing");
     if (!elements.empty())
       return environment_error("the rule for " + elements.begin()->first + " is still installed");
   } catch (const json::exception& e) {
@@ -289,6 +298,7 @@ std::string Firewall::chain_commands(const LinkFault& fault,
                          " { type filter hook input priority " +
                          std::to_string(priority_of(fault.kind)) + "; policy accept; }; " +
                          "flush chain " + chain + "; ";
+  for (const std::string& rule : sparing_rules()) commands += "add rule " + chain + " " + rule;
   for (const std::string& address : from) {
     commands += "add rule " + chain + (address.find(':') == std::string::npos ? " ip" : " ip6") +
                 " saddr " + address + " " + *statement(fault) + "; ";

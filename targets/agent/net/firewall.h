@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "checkers/history/error.h"
+#include "targets/agent/host_slot.h"
 #include "targets/api/link_fault.h"
 
 namespace assay::agent {
@@ -26,6 +27,7 @@ namespace assay::agent {
 struct FirewallOptions {
   std::string run, node;    // the label
   bool skip_rules = false;  // self-test: install nothing, and say nothing
+  HostSlot slot;
 };
 
 class Firewall {
@@ -58,6 +60,7 @@ class Firewall {
  private:
   Result<std::string> nft(const std::string& commands, bool json = false) const;
   std::string table_commands() const;
+  std::vector<std::string> sparing_rules() const;
   std::string cut_rules(bool acks_pass) const;
   std::string set_of(const std::string& address) const;
   Result<void> verify() const;

@@ -17,7 +17,15 @@ namespace assay::agent {
 namespace {
 
 // The columns of a socket's line, split at spaces and colons.
-enum SocketColumn : uint8_t { kPeer = 3, kState = 5, kTimer = 8, kTicksLeft, kRetransmissions };
+enum SocketColumn : uint8_t {
+  kPort = 2,
+  kPeer,
+  kPeerPort,
+  kState,
+  kTimer = 8,
+  kTicksLeft,
+  kRetransmissions
+};
 constexpr uint32_t kRetransmitTimer = 1;
 
 std::vector<std::string_view> socket_columns(std::string_view line) {
@@ -50,7 +58,7 @@ std::string peer_address(std::string_view digits) {
 
 }  // namespace
 
-std::map<std::string, int64_t> parse_tcp_backoffs_ms(const std::string& table) {
+std::map<std::string, int64_t> parse_tcp_backoffs_ms(const std::string& table, HostSlot slot) {
   std::map<std::string, int64_t> backoffs;
   for (size_t at = 0; at < table.size();) {
     const size_t end = std::min(table.find('\n', at), table.size());
@@ -62,6 +70,9 @@ std::map<std::string, int64_t> parse_tcp_backoffs_ms(const std::string& table) {
     if (state != TCP_ESTABLISHED && state != TCP_SYN_SENT && state != TCP_CLOSE_WAIT) continue;
     if (hex_word(columns[kTimer]) != kRetransmitTimer || hex_word(columns[kRetransmissions]) == 0)
       continue;
+    if (slot.belongs_to_other(static_cast<int>(hex_word(columns[kPort]))) ||
+        slot.belongs_to_other(static_cast<int>(hex_word(columns[kPeerPort]))))
+      continue;
     const std::string peer = peer_address(columns[kPeer]);
     const int64_t left = int64_t{hex_word(columns[kTicksLeft])} * 1000 / sysconf(_SC_CLK_TCK);
     if (!peer.empty()) backoffs[peer] = std::max(backoffs[peer], left);
@@ -69,8 +80,8 @@ std::map<std::string, int64_t> parse_tcp_backoffs_ms(const std::string& table) {
   return backoffs;
 }
 
-std::map<std::string, int64_t> tcp_backoffs_ms() {
-  return parse_tcp_backoffs_ms(text_in("/proc/net/tcp") + text_in("/proc/net/tcp6"));
+std::map<std::string, int64_t> tcp_backoffs_ms(HostSlot slot) {
+  return parse_tcp_backoffs_ms(text_in("/proc/net/tcp") + text_in("/proc/net/tcp6"), slot);
 }
 
 }  // namespace assay::agent

@@ -28,6 +28,11 @@ TEST(TcpBackoff, IsTheLongestWaitOfTheOpenConnectionsThatRetransmit) {
                                    Pair("fd00::2", 500)));
 }
 
+TEST(TcpBackoff, LeavesOutTheConnectionsOfOtherSlots) {
+  EXPECT_EQ(parse_tcp_backoffs_ms(kSocketTable, {1}), parse_tcp_backoffs_ms(kSocketTable));
+  EXPECT_FALSE(parse_tcp_backoffs_ms(kSocketTable, {2}).contains("fd00::2"));
+}
+
 TEST(TcpBackoff, ADamagedTableGivesOnlyAddressesAndTimes) {
   std::mt19937 random(1);
   for (int round = 0; round < 1000; ++round) {

@@ -250,6 +250,7 @@ std::string hosts_json(const Lab& lab) {
   }
   return nlohmann::ordered_json{{"format", "assay-hosts"},
                                 {"version", 1},
+                                {"clusters", 6},
                                 {"defaults",
                                  {{"user", "root"},
                                   {"key", lab.folder + "/id_ed25519"},

@@ -227,7 +227,10 @@ Result<std::vector<Host>> read_hosts(const std::string& path) {
   auto json = parse_config(content, path);
   if (!json) return json.error();
   if (auto valid = validate(*json, hosts_schema(), content, path); !valid) return valid.error();
-  return Reader(content, path).read(*json);
+  auto hosts = Reader(content, path).read(*json);
+  if (hosts)
+    for (Host& host : *hosts) host.clusters = static_cast<int>(json->int_or("clusters", 1));
+  return hosts;
 }
 
 }  // namespace assay

@@ -47,6 +47,7 @@ struct Host {
   std::map<std::string, std::string> env;  // for the agent and the servers there
   // The folder on the host, "/…" or "~/…", below which all of ours is; ~/.cache/assay by default.
   std::string cache;
+  int clusters = 1;  // that a suite may run on it at once
   Nanos grace;  // as in AgentNodeOptions; not from the file
 };
 

@@ -12,6 +12,7 @@ std::string_view hosts_schema() {
     "$schema": {"type": "string"},
     "format": {"const": "assay-hosts"},
     "version": {"const": 1},
+    "clusters": {"description": "how many clusters a suite may run on these hosts at once; each takes 32 ports, from 2379 on", "type": "integer", "minimum": 1, "maximum": 8},
     "defaults": {
       "type": "object",
       "properties": {

@@ -313,6 +313,7 @@ $s tar -xzpf - --numeric-owner -C "$t" && { $s mv -T "$t" "$i" || [ -d "$i" ]; }
     words.push_back(std::string(agent::kNodeVariable) + "=" + host().name);
     words.insert(words.end(), {node_.bin_dir + "/" + agent, "--data", node_.folder});
     if (options_.is_guest) words.insert(words.end(), {"--guest", "--no-links"});
+    if (options_.slot > 0) words.insert(words.end(), {"--slot", std::to_string(options_.slot)});
     if (!options_.beat) words.push_back("--no-beat");
     const std::string folder = shell_word(node_.folder);
     const std::string script = "mkdir -p " + folder + " && cd " + folder +
@@ -371,7 +372,7 @@ void clean_host(asio::io_context& io, Loop& loop, const Host& host, Node::Done<s
     const std::string sudo = host.sudo ? "sudo -n " : "";
     const std::string script = "c=" + cache_word(host) + "\n"
         "if [ ! -e " + programs + " ] && [ ! -e " + runs + " ]; then echo " + kMark + "none=\"$c\"; exit 0; fi\n"
-        "free() { grep -q '@" + agent::kHostName + "$' /proc/net/unix || return 0; echo " + kMark + "used=1; exit 0; }\n"
+        "free() { grep -qE '@" + agent::kHostName + "(-[0-9])?$' /proc/net/unix || return 0; echo " + kMark + "used=1; exit 0; }\n"
         "free\n" +
         // What a run that ended badly has left is tidied up by the next agent: here that is this one.
         "for a in " + programs + "/*/assay-agent; do :; done; o=" + runs + "/clean\n"

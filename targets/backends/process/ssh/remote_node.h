@@ -28,6 +28,7 @@ struct RemoteNodeOptions {
   std::string agent_log;              // what the agent says on standard error; a file here
   bool beat = true;                   // false: the agent waits for ever (debuggers)
   bool is_guest = false;              // another node of this run already holds the host
+  int slot = 0;                       // agent::HostSlot
   std::vector<std::string> own_files;  // as Installation::own_files names them
   std::function<void(ConnectionChange)> on_connection = [](ConnectionChange) {};
 };
