@@ -255,12 +255,14 @@ TEST_F(CertifyTest, CalibrationTellsFoundFromMissedAndResumesWithoutRepeating) {
         --bug=harmless) shift; exec "$raft" "$@" ;;
         *) exec "$raft" "$@" ;;
       esac)");
-  const std::string one_case = profile(R"("cases": [{"name": "a", "nodes": 3, "nemesis": "partition:leader",
+  const std::string one_case = profile(R"("cases": [{"name": "crashes", "nodes": 3, "nemesis": "partition:leader",
       "sequences": "none", "time_limit": "2s", "min_faults": 2}])");
   EXPECT_EQ(run(assay({"calibrate", "--bin-dir", programs, "--bug", "nothing"})).code, 254);
-  const Ended ended = run(assay({"calibrate", "--bin-dir", programs, "--profile", one_case, "--json", "--out", scratch_.path()}));
+  const Ended ended = run(assay({"calibrate", "--bin-dir", programs, "--profile", one_case, "--likely", "--json", "--out", scratch_.path()}));
   ASSERT_EQ(ended.code, 0) << ended.err;
   const Value card = ended.json();
+  EXPECT_EQ(card["likely"], Value(true));
+  EXPECT_EQ(card["bugs"].as_array().at(1)["test_cases"], Value(1)) << ended.out;
   EXPECT_EQ(card["bugs"].as_array().at(0)["client_visible"], Value(true)) << ended.out;
   EXPECT_EQ(card["bugs"].as_array().at(1)["found"], Value(false));
   EXPECT_EQ(card["false_alarms"], Value(0));

@@ -201,6 +201,19 @@ TEST_F(HostsRun, AWrongStoreIsConvictedThere) {
   }
 }
 
+TEST_F(HostsRun, FaultsOfOneSlotSpareTheOthers) {
+  Program stormy(long_run({"--host-slot", "1", "--nemesis", "partition,loss,disconnect,kill", "--rate", "50"}));
+  ASSERT_TRUE(await_fault());
+  Program alone(on_lab({"--nemesis", "none", "--time-limit", "1s"}));
+  const Ended calm = run(on_lab({"--host-slot", "2", "--nemesis", "none", "--rate", "100", "--time-limit", "6s", "--json"}), seconds(60));
+  EXPECT_EQ(calm.code, 0) << calm.out << calm.err;
+  EXPECT_EQ(calm.json()["operations"]["info"], Value(0)) << calm.out;
+  EXPECT_THAT(alone.wait(seconds(60)).err, HasSubstr("another run uses this host"));
+  stormy.signal(SIGINT);
+  EXPECT_EQ(stormy.wait(seconds(60)).code, 130);
+  expect_clean("after both runs");
+}
+
 TEST_F(HostsRun, OfAPowerLossNothingIsLeftThere) {
   ASSAY_SKIP_IF(prerequisites::missing_fuse());
   const Ended ended = run(on_lab({"--nemesis", "power-loss:all", "--time-limit", "3s", "--min-faults", "2"}),

@@ -74,8 +74,8 @@ struct ClusterPlan {
   int client_node_count() const { return static_cast<int>(client_nodes.size()); }
   bool is_simulated() const { return spec.backend == BackendKind::kSim; }
   bool in_private_net() const { return !is_simulated() && hosts.empty() && spec.net == NetMode::kPrivate; }
-  // A store with groups may have more nodes than there are hosts, which then take them in turn.
   std::string obstacle_to_host_slots() const;  // empty: other runs can use its hosts meanwhile
+  // A store with groups may have more nodes than there are hosts, which then take them in turn.
   bool shares_hosts() const { return !hosts.empty() && hosts.size() < layout.nodes.size(); }
   // Its nodes have addresses of their own, and links that carry packets.
   bool has_packets() const { return (!hosts.empty() && !shares_hosts()) || in_private_net(); }
