@@ -230,12 +230,12 @@ TEST_F(PlanningProperties, NothingVanishesAndDeclaringMoreNeverTestsLess) {
 // A new member belongs in take_inventory.cc and in declarations(), or else in one of these lists.
 TEST_F(PlanningProperties, EveryMemberOfTheSchemaSaysWhatItAdds) {
   const std::set<std::string_view> only_deploy = {
-      "$schema",   "format",        "version",     "summary",  "image",    "args",
-      "data",      "daemons",       "user",        "files",    "requires", "scratch",
-      "bootstrap", "store_version", "version_min", "env",      "install",  "wipe",
-      "stop",      "ready",         "logs",        "binaries", "diagnose", "ports",
-      "endpoints", "findings",      "errors",      "layouts",  "moments",  "supervisor",
-      "harmless",  "upgrade_order", "after_start"};
+      "$schema",   "format",        "version",     "summary",     "image",    "args",
+      "data",      "daemons",       "user",        "files",       "requires", "scratch",
+      "bootstrap", "store_version", "version_min", "env",         "install",  "wipe",
+      "stop",      "ready",         "logs",        "binaries",    "diagnose", "ports",
+      "endpoints", "findings",      "errors",      "layouts",     "moments",  "supervisor",
+      "harmless",  "upgrade_order", "after_start", "shares_hosts"};
   const std::set<std::string_view> only_qualify_a_guarantee = {
       "quorum_reads",  "compacts",           "failover",
       "quorum_writes", "replica_reads",      "recovery_time",

@@ -105,7 +105,7 @@ TEST(Shrink, ConfirmsNothingWithoutEvidence) {
   const ShrinkResult no_time =
       shrink_scripted_bug([](const TestCase&) { return true; }, seconds(1));
   EXPECT_FALSE(no_time.best.is_confirmed());
-  EXPECT_EQ(no_time.runs, 0);
+  EXPECT_EQ(no_time.all.runs, 0);
 }
 
 TEST(Shrink, SuspectsTheEpisodeBeforeTheAnomaly) {

@@ -30,7 +30,7 @@ constexpr const char* kWhole = R"({
   "install": ["mkdir", "-p", "{folder}/db"], "wipe": ["rm", "-rf", "{folder}/db"],
   "stop": ["{bin}/ctl", "stop"], "after_start": ["{bin}/ctl", "unlock", "{bootstrap}"],
   "daemons": {"proxy": ["{path:proxy}", "{port:admin}"]}, "ports": ["admin"], "user": "db",
-  "requires": {"proxy": {"path": "proxyd"}}, "files": {"id": ["{index}"]}, "scratch": ["tmp"],
+  "requires": {"proxy": {"path": "proxyd"}}, "files": {"id": ["{index}"]}, "scratch": ["tmp"], "shares_hosts": true,
   "bootstrap": ["{bin}/ctl", "init"], "store_version": ["{bin}/ctl", "-v"], "endpoints": "",
   "version_min": "1.2",
   "ready": {"tcp": true, "command": ["{bin}/ctl", "ping"], "within": "30s"},
