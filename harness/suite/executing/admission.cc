@@ -53,6 +53,7 @@ void Admission::run_ended(Nanos took, Nanos cpu) {
   own_time_ += took;
   own_cpu_ += cpu;
   --running_;
+  ++ended_;
   busy_cores_ = std::max(0.0, busy_cores_ - cores_per_run());
 }
 
@@ -80,10 +81,10 @@ std::string Admission::limit() const {
     return fmt::format("a run takes {:.0f} MB of memory, and {} MB are free", memory_per_run_ / 1e6,
                        last_->memory_available / 1'000'000);
   const double others = std::min(busy_cores_, last_->cores) - own_cores_per_run() * running_;
+  // The cheapest runs end first, so a few of them say little about those that still run.
+  const bool has_others = ended_ >= running_ && others >= kFairShare * last_->cores;
   return fmt::format("a run takes {:.1f} of {:.3g} cores{}", own_cores_per_run(), last_->cores,
-                     others >= kFairShare * last_->cores
-                         ? fmt::format(", and other work about {:.1f}", others)
-                         : "");
+                     has_others ? fmt::format(", and other work about {:.1f}", others) : "");
 }
 
 }  // namespace assay

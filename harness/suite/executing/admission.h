@@ -27,7 +27,7 @@ class Admission {
   bool memory_fits(const MachineSample& sample) const;
 
   Nanos own_time_, own_cpu_;  // of the runs that have ended
-  int running_ = 0;
+  int running_ = 0, ended_ = 0;
   std::optional<MachineSample> last_;
   Nanos last_time_;
   double busy_cores_ = 0;  // lately; runs that just started count at their expected cost

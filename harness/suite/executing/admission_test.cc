@@ -58,6 +58,11 @@ TEST(Admission, CheapRunsGetHalfOfABusyMachineAndTheLimitIsNamed) {
     for (; admission.has_room(); ++running) admission.run_started();
   }
   EXPECT_EQ(running, 3);
+  EXPECT_EQ(admission.limit(), "a run takes 0.3 of 2 cores");
+  for (int i = 0; i < running; ++i) {
+    admission.run_ended(seconds(10), seconds(3));
+    admission.run_started();
+  }
   EXPECT_EQ(admission.limit(), "a run takes 0.3 of 2 cores, and other work about 1.1");
 }
 
