@@ -71,7 +71,8 @@ Result<RecurrenceOptions> recurrence_options(const RerunArgs& args, const Stored
       .jobs = *jobs};
 }
 
-Value rate_document(const std::string& fingerprint, FailureTally rate, Value::Object more = {}) {
+Value rate_document(const std::string& fingerprint, const FailureTally& rate,
+                    Value::Object more = {}) {
   more.insert(more.begin(), {{Symbol("version"), 1},
                              {Symbol("fingerprint"), fingerprint},
                              {Symbol("runs"), rate.runs},

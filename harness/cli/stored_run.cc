@@ -22,7 +22,7 @@ bool is_there(const fs::path& path) {
 }
 
 Result<StoredRun> chosen_run(const fs::path& path, std::string_view fingerprint,
-                             FailureTally rate) {
+                             const FailureTally& rate) {
   const auto folder = RunFolder::open(path, std::string(kDefaultRuns));
   if (!folder) return folder.error();
   return StoredRun{*folder, std::string(fingerprint), rate};

@@ -25,8 +25,8 @@ struct RoundsOptions {
   Nanos control_time = kNever;  // for all control runs
   bool explains = false;        // whether some follow the last round, to show what failures need
   bool tries_untraced = false;  // see tracer_trials.h
-  std::vector<SuiteCell> only =
-      {};  // unless empty, the one round has these in place of the profile's
+  // Unless empty, the one round has these in place of the profile's.
+  std::vector<SuiteCell> only = {};  // NOLINT(readability-redundant-member-init): optional
 };
 
 struct RoundsResult {

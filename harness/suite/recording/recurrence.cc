@@ -45,7 +45,7 @@ FailureTally rate_from_value(const Value& value) {
   return {runs, std::min(runs, value.int_or("reproduced", 0))};
 }
 
-double chance_of_missing(FailureTally measured, int64_t runs) {
+double chance_of_missing(const FailureTally& measured, int64_t runs) {
   double chance = 1;
   for (int64_t i = 1; i <= runs; ++i)
     chance *= static_cast<double>(measured.runs - measured.same + i) /
@@ -93,7 +93,7 @@ Result<Recurrence> look_for_failure(const RecurrenceOptions& options, Executor& 
   return result;
 }
 
-std::string recurrence_text(const Recurrence& result, FailureTally measured) {
+std::string recurrence_text(const Recurrence& result, const FailureTally& measured) {
   const std::string runs = counted(result.counted.runs, "run", "runs");
   if (result.presence == Presence::kThere)
     return fmt::format("still there, in {} of {}: {}", result.counted.same, runs,

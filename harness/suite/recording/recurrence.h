@@ -17,7 +17,7 @@ FailureTally rate_from_value(const Value& value);  // of the schema failure-rate
 
 // That a failure which is still there shows in none of so many runs. The measured rate is itself
 // uncertain, so this averages over its posterior from a uniform prior.
-double chance_of_missing(FailureTally measured, int64_t runs);
+double chance_of_missing(const FailureTally& measured, int64_t runs);
 
 struct RecurrenceOptions {
   TestSpec spec;
@@ -44,6 +44,6 @@ Result<Recurrence> look_for_failure(const RecurrenceOptions& options, Executor& 
                                     Console& console);
 
 // "not seen in 14 runs; it showed in 4 of 10 before, so ..."
-std::string recurrence_text(const Recurrence& result, FailureTally measured);
+std::string recurrence_text(const Recurrence& result, const FailureTally& measured);
 
 }  // namespace assay

@@ -15,7 +15,8 @@ Verdict verdict_with(const std::string& check, Safety safety, int64_t kills = 1)
   return run;
 }
 
-Recurrence look(const std::function<std::optional<Verdict>()>& next, FailureTally rate = {10, 4}) {
+Recurrence look(const std::function<std::optional<Verdict>()>& next,
+                const FailureTally& rate = {10, 4}) {
   ScriptedExecutor executor([&](const auto&, const auto&) { return next(); });
   Console console({.verbosity = -1});
   return *look_for_failure({.fingerprint = "bank", .faults = {"kill"}, .measured = rate}, executor,

@@ -142,7 +142,7 @@ class Shrinker {
       if (exceeds_original(repeated)) continue;
       if (narrows && repeated.tally.same >= 2) return accept(repeated);
       // Well above one half, because the luckiest of many candidates gets through.
-      if (4 * repeated.tally.same >= 3 * runs && repeated.faults <= faults_max)
+      if (4 * repeated.tally.same >= int64_t{3} * runs && repeated.faults <= faults_max)
         return accept(repeated);
       // The deadline may have cut its repetitions short.
       if (2 * repeated.tally.same >= repeated.tally.runs && !runner_up_)
