@@ -30,7 +30,7 @@ void add_certificate_caveats(const Certificate& certificate, Conclusion& conclus
     conclusion.reason += fmt::format("; {} was too short, allow about {}",
                                      format_duration(budget.time), format_duration(budget.needed));
   } else if (!budget.left_out.empty()) {
-    conclusion.reason += fmt::format(", {} left out for time", budget.left_out.size());
+    conclusion.reason += fmt::format(", {} left out for time", cases_left_out(certificate).size());
   }
   const size_t missed =
       std::ranges::count(certificate.requirements, false, &RequirementResult::met);
@@ -54,13 +54,28 @@ std::string stop_text(const SuiteStop& stop) {
                      stop.planned > stop.after ? " of " + format_duration(stop.planned) : "");
 }
 
+std::vector<std::string> cases_left_out(const Certificate& certificate) {
+  const auto planned = certificate.planned.value_or(std::vector<PlannedCase>());
+  std::vector<std::string> names;
+  for (const std::string& id : certificate.budget.left_out) {
+    const auto one = std::ranges::find(planned, id, &PlannedCase::id);
+    if (one == planned.end() || one->members.empty())
+      names.push_back(id);
+    else
+      names.insert(names.end(), one->members.begin(), one->members.end());
+  }
+  return names;
+}
+
 std::string share_that_ran(const Certificate& certificate) {
   if (!certificate.planned) return "";
-  const size_t ran = std::ranges::count_if(*certificate.planned, [&](const PlannedCase& planned) {
+  size_t ran = 0, all = 0;
+  for (const PlannedCase& planned : *certificate.planned) {
     const auto cell = std::ranges::find(certificate.cells, planned.id, &CertificateCell::id);
-    return cell != certificate.cells.end() && cell->status() != Status::kNotRun;
-  });
-  const size_t all = certificate.planned->size();
+    const size_t cases = std::max<size_t>(1, planned.members.size());
+    all += cases;
+    if (cell != certificate.cells.end() && cell->status() != Status::kNotRun) ran += cases;
+  }
   return ran == all ? ""
                     : fmt::format("{} of {} ran", ran, counted(all, "test case", "test cases"));
 }
@@ -73,6 +88,8 @@ RunEvidence CertificateCell::full_evidence() const {
                     (evidence.completion != Status::kFailed || evidence.purpose.tracer_crashes ||
                      evidence.purpose.control_run);
   full.superseded |= !evidence.purpose.packed.empty() && evidence.completion == Status::kVacuous;
+  if (const auto& packed = evidence.purpose.packed; !packed.empty())
+    full.pack = fmt::format("{} {}", *packed.begin(), seed);
   full.run_folder = run_folder;
   full.operations = ok;
   full.control_for = control_for;
@@ -140,11 +157,13 @@ std::vector<std::string> limits_of(const Certificate& certificate, Guarantee gua
 // A bug that shows in a share p of runs goes unseen in n of them with probability (1-p)^n.
 std::string confidence_bound(const Certificate& certificate) {
   size_t runs = 0, invalid = 0;
+  DistinctRuns decided, failed;
   for (const CertificateCell& cell : certificate.cells) {
     if (cell.control_for || cell.evidence.purpose.control_run) continue;
     const Status status = without_excused(cell.evidence, {}).outcome();
-    runs += cell.status() == Status::kValid || is_violation(status);
-    invalid += status == Status::kInvalid;
+    const RunEvidence run = cell.full_evidence();
+    runs += (cell.status() == Status::kValid || is_violation(status)) && decided.is_new(run);
+    invalid += status == Status::kInvalid && failed.is_new(run);
   }
   if (runs == 0) return "no run reached a verdict, so there is no confidence bound";
   std::string text = fmt::format("{} of {} runs were invalid", invalid, runs);

@@ -82,6 +82,7 @@ Value planned_to_value(const PlannedCase& planned) {
   if (planned.control_for) put(members, "canary_of", Value(info_of(*planned.control_for).id));
   if (planned.beyond_claims) put(members, "beyond_claims", Value(true));
   if (!planned.settings.empty()) put(members, "settings", text_map_to_value(planned.settings));
+  if (!planned.members.empty()) put(members, "for", list_to_value(planned.members));
   return Value::object(std::move(members));
 }
 
@@ -89,7 +90,7 @@ std::vector<PlannedCase> planned_in(const Value& list) {
   std::vector<PlannedCase> planned;
   for (const Value& item : items_in(list))
     planned.push_back({text_in(item, "id"), text_in(item, "target"), parse_guarantee(item.text_or("canary_of", "")),
-                       item.bool_or("beyond_claims", false), text_map_from_value(item["settings"])});
+                       item.bool_or("beyond_claims", false), text_map_from_value(item["settings"]), texts_in(item["for"])});
   return planned;
 }
 

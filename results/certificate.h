@@ -78,6 +78,7 @@ struct PlannedCase {
   std::optional<Guarantee> control_for;
   bool beyond_claims = false;
   std::map<std::string, std::string> settings;  // its values of the certificate's settings
+  std::vector<std::string> members;             // of a pack, those with this workload
 };
 
 // Why a suite ended before its profile did, in rising order of severity. The profile's own target
@@ -142,6 +143,8 @@ void assess_certificate(Certificate& certificate, const KnownFailures& known);
 
 // "stopped by a signal after 6 s of 10 min"; empty without a cause.
 std::string stop_text(const SuiteStop& stop);
+// Those that did not fit into the time, with the members of a pack in its place.
+std::vector<std::string> cases_left_out(const Certificate& certificate);
 // "2 of 37 test cases ran"; empty if all planned ones did.
 std::string share_that_ran(const Certificate& certificate);
 

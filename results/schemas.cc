@@ -487,7 +487,8 @@ constexpr std::string_view kCertificate = R"json({
     "planned": {"title": "the test cases of the first round", "type": "array", "items": {
       "type": "object", "required": ["id", "target"],
       "properties": {"id": {"type": "string"}, "target": {"type": "string"}, "canary_of": {"type": "string"},
-                     "beyond_claims": {"type": "boolean"}, "settings": {"type": "object", "additionalProperties": {"type": "string"}}}
+                     "beyond_claims": {"type": "boolean"}, "settings": {"type": "object", "additionalProperties": {"type": "string"}},
+                     "for": {"$ref": "#/$defs/texts"}}
     }},
     "stop": {"title": "what ended the suite before its profile did", "type": "object", "required": ["cause"], "properties": {
       "cause": {"enum": ["none", "max-time", "fail-fast", "signal", "full-disk", "lost-host", "no-start"]},

@@ -160,13 +160,15 @@ class Concluder {
   }
 
   void explain_valid() {
-    const auto is_decided = [](const RunEvidence& run) {
-      return !run.control_for && !run.superseded && run.outcome() == Status::kValid;
-    };
+    size_t decided = 0;
+    DistinctRuns distinct;
+    for (const RunEvidence& run : runs_)
+      decided += !run.control_for && !run.superseded && run.outcome() == Status::kValid &&
+                 distinct.is_new(run);
     const size_t held = guarantees_that_are(Status::kValid).size();
     const size_t accepted =
         std::ranges::count_if(conclusion_.guarantees, &GuaranteeResult::accepted);
-    const std::string runs = counted(std::ranges::count_if(runs_, is_decided), "run", "runs");
+    const std::string runs = counted(decided, "run", "runs");
     conclusion_.reason =
         accepted == 0
             ? fmt::format("all {} claimed guarantees held in {}", held, runs)

@@ -68,6 +68,7 @@ struct RunEvidence {
   bool superseded = false;               // by a later attempt: only its findings count
   std::string workload;
   std::set<PlantedKind> undetected;  // in some history of its workload
+  std::string pack;                  // equal for the workloads of one run of a pack, or empty
 
   Status outcome() const;
   // Those of `exercised` that count: none, unless the run was decided.
@@ -82,6 +83,15 @@ struct RunEvidence {
   bool is_warning(const RunFinding& finding) const;
   // Whether it is a crash that the tracer caused, or an outage beside one. Never a wrong answer.
   bool is_due_to_tracer(const RunFinding& finding) const;
+};
+
+// The workloads of a pack have shared their cluster and its faults, so they count as one run.
+class DistinctRuns {
+ public:
+  bool is_new(const RunEvidence& run) { return run.pack.empty() || packs_.insert(run.pack).second; }
+
+ private:
+  std::set<std::string> packs_;
 };
 
 // Fills in the members up to `unchecked`.

@@ -65,15 +65,18 @@ class GuaranteeAssessor {
     result_.run_folder = run.run_folder;
   }
 
-  void count(const RunEvidence& run) {
+  void count(const RunEvidence& run, bool has_new_faults = true) {
     if (const std::string why = blind_spot(run, obligation_.guarantee); why.empty()) {
-      ++result_.runs;
-      for (RequiredFaultResult& required : result_.faults)
-        required.runs += run.took_effect(required.fault) > 0;
+      if (sighted_.is_new(run)) {
+        ++result_.runs;
+        for (RequiredFaultResult& required : result_.faults)
+          required.runs += run.took_effect(required.fault) > 0;
+      }
       result_.operations += run.operations;
     } else if (blind_spot_.empty()) {
       blind_spot_ = why;
     }
+    if (!has_new_faults) return;
     for (const FaultTally& fault : run.faults) {
       result_.faults_took_effect += fault.took_effect;
       result_.faults_healed += fault.healed;
@@ -109,8 +112,10 @@ class GuaranteeAssessor {
     if (obligation_.guarantee == Guarantee::kWorkload && !obligation_.checks.contains(said.check))
       return;
     take_status(run, said);
-    count(run);
+    const bool has_new_faults = taken_.is_new(run);
+    count(run, has_new_faults);
     exercised_ = true;
+    if (!has_new_faults) return;
     for (RequiredFaultResult& required : result_.faults)
       required.took_effect += run.took_effect(required.fault);
   }
@@ -255,6 +260,7 @@ class GuaranteeAssessor {
   const Obligations& obligations_;
   const UntestableFaults& untestable_;
   GuaranteeResult result_;
+  DistinctRuns taken_, sighted_;
   std::string blind_spot_;
   bool exercised_ = false, planned_ = false;
   std::set<FaultEffect> planned_faults_;

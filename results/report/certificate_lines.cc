@@ -84,6 +84,8 @@ std::string attempt_note(const CertificateCell& cell) {
   std::string note;
   if (cell.control_for)
     note = fmt::format("Negative control for {}. ", guarantee_label(*cell.control_for));
+  if (const auto& packed = cell.evidence.purpose.packed; !packed.empty())
+    note = fmt::format("For {}. ", fmt::join(packed, ", "));
   if (cell.rechecked) note += "Rechecked with a larger budget. ";
   if (cell.status() != Status::kValid) note += cell.witness.empty() ? cell.reason : cell.witness;
   return note;
@@ -221,7 +223,8 @@ std::vector<std::string> scope_lines(const Certificate& certificate) {
                                 fmt::join(losses, ", ")));
   if (const CertificateBudget& budget = certificate.budget; !budget.left_out.empty())
     lines.push_back(fmt::format("left out to fit into {} (--max-time allows more): {}",
-                                format_duration(budget.time), fmt::join(budget.left_out, ", ")));
+                                format_duration(budget.time),
+                                fmt::join(cases_left_out(certificate), ", ")));
   std::ranges::move(detection_lines(certificate), std::back_inserter(lines));
   return lines;
 }

@@ -154,6 +154,7 @@ Value shared_by_shards(CertifyRequest request) {
 
 std::string merge_remedy(const CertifyRequest& first, const CertifyRequest& other) {
   if (first.seed != other.seed) return "; give every slice the same --seed";
+  if (first.no_pack != other.no_pack) return "; give --no-pack to every slice or to none";
   for (const auto& [one, rest] : {std::pair(&first, &other), {&other, &first}})
     for (const auto& [fault, why] : one->unavailable_faults)
       if (!rest->unavailable_faults.contains(fault))

@@ -146,13 +146,19 @@ std::string duration_text(const CertifyRequest& request, const Suite& suite,
     const std::set<size_t> required = required_cases(suite, all, {}, {});
     std::vector<std::string_view> names;
     names.reserve(required.size());
-    for (const size_t index : required)
-      if (suite.cells[index].runs_beside.empty()) names.push_back(suite.cells[index].cell.id);
+    size_t optional = 0;
+    for (const size_t index : all) {
+      const SuiteCell& cell = suite.cells[index];
+      if (!required.contains(index))
+        optional += std::max<size_t>(1, cell.members.size());
+      else if (cell.runs_beside.empty())
+        names.push_back(cell.cell.id);
+    }
     const Nanos least = side_by_side(suite, required, jobs);
     text = plan_section(
         fmt::format(
             "required, in {} or more; the other {} test cases and their items only as time allows",
-            rough_duration(least), all.size() - required.size()),
+            rough_duration(least), optional),
         {fmt::to_string(fmt::join(names, ", "))});
     if (least > options.max_time)
       text += "warning: --max-time is too short for them, so the verdict will be VACUOUS at best\n";

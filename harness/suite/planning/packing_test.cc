@@ -190,6 +190,30 @@ TEST_F(PackingTest, TheMembersOfAVacuousPackTakeItsPlace) {
   EXPECT_THAT(run(with_cases(kTwoCases), {}), ElementsAre()) << "all have run";
 }
 
+TEST_F(PackingTest, ACertificateCountsThePacksFaultsOnceAndEachOfItsTestCases) {
+  const CertifyRequest request = with_cases(
+      std::string(kTwoCases) + R"(, {"name": "c", "required": true, "workload": "list-append"})");
+  const Suite suite = suite_of(request);
+  ASSERT_THAT(ids_of(suite.cells), ElementsAre("pack.a", "pack.a.list-append"));
+  const auto certify = [&](const std::vector<CertificateCell>& records) {
+    return make_certificate(request, suite, records);
+  };
+  const auto crashes = [](const Certificate& certificate) {
+    return *std::ranges::find(certificate.assessment.actual.guarantees, Guarantee::kNoCrashes,
+                              &GuaranteeResult::guarantee);
+  };
+  const Certificate one = certify({best_record(suite.cells[0])});
+  const Certificate both = certify({best_record(suite.cells[0]), best_record(suite.cells[1])});
+  EXPECT_EQ(crashes(both).runs, 1);
+  EXPECT_GT(crashes(one).faults_took_effect, 0);
+  EXPECT_EQ(crashes(both).faults_took_effect, crashes(one).faults_took_effect);
+  EXPECT_THAT(confidence_bound(both), testing::StartsWith("0 of 1 runs"));
+  EXPECT_EQ(share_that_ran(one), "2 of 3 test cases ran");
+  Certificate none = certify({});
+  none.budget.left_out = ids_of(suite.cells);
+  EXPECT_THAT(cases_left_out(none), ElementsAre("a", "b", "c"));
+}
+
 TEST_F(PackingTest, AKnownFailureOfATestCaseIsKnownInItsPack) {
   RunEvidence run = testing_evidence::failing(testing_evidence::violation("durable"), "pack.a");
   run.purpose.packed = {"a", "b"};

@@ -208,6 +208,7 @@ std::vector<PlannedCase> planned_cases(const CertifyRequest& request, const Suit
   for (const SuiteCell& cell : suite.cells) {
     planned.push_back({cell.cell.id, cell.cell.spec.target, cell.control_for, cell.purpose.beyond_claims, cell.cell.spec.set});
     std::erase_if(planned.back().settings, [&](const auto& setting) { return !request.settings.contains(setting.first); });
+    for (const SuiteCell& member : cell.members) planned.back().members.push_back(member.cell.id);
   }
   return planned;
 }
