@@ -29,9 +29,9 @@ class Causes : public testing::Test {
     EXPECT_EQ(ended.code, code) << ended.out << ended.err;
     return ended.out + ended.err;
   }
-  std::string expect_run(int code) const {
+  std::string expect_run(int code, const std::string& time_limit = "1s") const {
     return expect_exit(code, {"run", "--target=./s.json", "--nodes=1", "--nemesis=none",
-                              "--rate=100", "--time-limit=1s", "-q"});
+                              "--rate=100", "--time-limit=" + time_limit, "-q"});
   }
 
   ScratchFolder folder_;
@@ -48,7 +48,8 @@ TEST_F(Causes, AFailedCommandLeavesAllItsOutputAndIsNoVerdict) {
 TEST_F(Causes, AFindingNamesItsPatternAndTheAssertionBeforeALongStack) {
   describe("echo Assertion lsn failed; seq 100; echo Error: x;",
            R"("findings": {"Error: ": "fatal"},)");
-  EXPECT_THAT(expect_run(1),
+  // A line within 2 s of a stop counts as part of that stop, so the node must live longer.
+  EXPECT_THAT(expect_run(1, "3s"),
               HasSubstr(R"(the node kept running; `findings` calls lines with "Error: " fatal)"));
   EXPECT_THAT(expect_exit(0, {"explain", "latest"}), HasSubstr("Assertion lsn failed"));
 }
