@@ -137,9 +137,6 @@ Result<CertifyRequest> request_of(const CertifyArgs& args) {
   }
   request.bin_dir = args.bin_dir.empty() ? own_folder() : args.bin_dir;
   request.bin_dir = std::filesystem::absolute(request.bin_dir).lexically_normal().string();
-  if (args.jobs > 1 && !request.hosts.empty())
-    if (const auto [most, limit] = clusters_on_hosts(request); args.jobs > most)
-      return input_error(fmt::format("--jobs: expected at most {} with these --hosts, found {} ({})", most, args.jobs, limit));
   return request;
 }
 
@@ -255,6 +252,9 @@ int certify_verb(const CertifyArgs& args) {
   for (const std::string& target : targets) {
     options.request.target = target;
     options.request.settings = settings_for(target, targets, request->settings);
+    if (args.jobs > 1 && !request->hosts.empty())
+      if (const auto [most, limit] = clusters_on_hosts(options.request); args.jobs > most)
+        return fail(input_error(fmt::format("--jobs: expected at most {} with these --hosts, found {} ({})", most, args.jobs, limit)));
     if (args.net.empty() && args.hosts.empty() && args.resume.empty() && !args.slurm && args.backend != BackendKind::kSim) {
       TestSpec spec;
       spec.target = target;

@@ -247,6 +247,20 @@ TEST_F(CertifyTest, FailFastStopsTheOtherRuns) {
   EXPECT_EQ(run(assay({"verify", certificate_in(scratch_.path())})).code, 0);
 }
 
+TEST_F(CertifyTest, JobsOnHostsGoUpToTheirClusters) {
+  const std::string hosts = scratch_.path() + "/hosts.json";
+  std::ofstream(hosts) << R"({"format": "assay-hosts", "version": 1, "clusters": 2, "hosts": [
+      {"name": "a", "address": "127.0.0.2"}, {"name": "b", "address": "127.0.0.3"}, {"name": "c", "address": "127.0.0.4"}]})";
+  const auto plan = [&](const char* jobs) {
+    return run(assay({"certify", "--target", "raft", "--hosts", hosts, "--case", "failovers", "--jobs", jobs, "--plan"}));
+  };
+  const Ended fits = plan("2");
+  EXPECT_EQ(fits.code, 0) << fits.err;
+  const Ended too_many = plan("3");
+  EXPECT_EQ(too_many.code, 254);
+  EXPECT_THAT(too_many.err, ::testing::HasSubstr(R"(at most 2 with these --hosts, found 3 (raise "clusters")"));
+}
+
 TEST_F(CertifyTest, CalibrationTellsFoundFromMissedAndResumesWithoutRepeating) {
   const std::string programs = programs_with("assay-raft-planted", "raft='" + bin_dir() + R"(/assay-raft'
       case $1 in
