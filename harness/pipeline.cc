@@ -10,6 +10,7 @@
 #include "harness/run/host_errands.h"
 #include "harness/run/live_run.h"
 #include "harness/run_id.h"
+#include "harness/signal_exit.h"
 #include "harness/signal_flag.h"
 #include "results/files.h"
 #include "results/store.h"
@@ -90,6 +91,9 @@ ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& cons
   if (auto drawn = try_drawing(plan); !drawn) return failed(drawn.error(), console);
 
   SpaceReserve for_verdict(folder->path(), 512 << 10);  // in case the disk fills during the run
+  // From here on no signal costs the verdict, and one that comes after it still gives exit code 130.
+  [[maybe_unused]] static const SignalExit* const until_exit = new SignalExit;
+  const SignalFlag signalled;
   LiveRun live(plan, *folder, console, {known, test_case}, beside->folders());
   Recorded recorded = live.record();
 
@@ -114,7 +118,6 @@ ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& cons
     const auto held = live.hold([&] { finish(nullptr); });
     if (!held) code = worse(code, failed(held.error(), console));
   } else {
-    const SignalFlag signalled;
     finish(signalled.flag());
   }
   // A suite repeats a run that lost a host, and nobody will look at its data.

@@ -10,11 +10,12 @@ class SignalHandlers {
  public:
   using Handler = void (*)(int);
 
+  // Without a handler, those that are there stay until another is installed.
   explicit SignalHandlers(Handler handler) {
     struct sigaction action {};
     action.sa_handler = handler;
-    ::sigaction(SIGINT, &action, &before_[0]);
-    ::sigaction(SIGTERM, &action, &before_[1]);
+    ::sigaction(SIGINT, handler ? &action : nullptr, &before_[0]);
+    ::sigaction(SIGTERM, handler ? &action : nullptr, &before_[1]);
   }
   ~SignalHandlers() {
     ::sigaction(SIGINT, &before_[0], nullptr);

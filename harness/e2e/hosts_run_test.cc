@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <cstdlib>
@@ -373,14 +374,21 @@ TEST_F(HostsRun, AKilledListenerDoesNotDisturbARunUnderWay) {
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
 }
 
-TEST_F(HostsRun, TwoInterruptsHealAndSave) {
+TEST_F(HostsRun, InterruptsAtAnyMomentHealAndSave) {
   Program program(long_run());
   ASSERT_TRUE(await_fault());
   program.signal(SIGINT);
-  std::this_thread::sleep_for(milliseconds(400));  // two, not one
-  program.signal(SIGINT);
+  ASSERT_TRUE(program.wait_for([](const Ended& so_far) { return so_far.err.find("interrupted") != std::string::npos; }, seconds(30)));
+  std::jthread impatient([pid = program.pid()](const std::stop_token& stop) {
+    siginfo_t exit{};
+    while (!stop.stop_requested() && ::waitid(P_PID, pid, &exit, WEXITED | WNOHANG | WNOWAIT) == 0 && exit.si_pid == 0) {
+      send_signal(pid, SIGINT);
+      std::this_thread::sleep_for(milliseconds(1));
+    }
+  });
   const Ended ended = program.wait(seconds(30));
   EXPECT_EQ(ended.code, 130) << ended.out << ended.err;
+  EXPECT_THAT(ended.out, HasSubstr("INTERRUPTED"));
   expect_clean("interrupted");
   expect_readable();
   EXPECT_THAT(history(), HasSubstr("interrupted"));

@@ -6,8 +6,11 @@
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <csignal>
+#include <optional>
 #include <queue>
 #include <vector>
+
+#include "harness/signal_handlers.h"
 
 namespace assay {
 namespace {
@@ -30,6 +33,7 @@ struct RealLoop::State {
   asio::io_context context{1};
   asio::executor_work_guard<asio::io_context::executor_type> work{context.get_executor()};
   asio::steady_timer alarm{context};
+  std::optional<SignalHandlers> earlier_handlers;
   asio::signal_set signals{context};
   std::function<void(int)> on_signal;
   std::priority_queue<Timer> timers;
@@ -72,7 +76,16 @@ struct RealLoop::State {
 };
 
 RealLoop::RealLoop() : state_(std::make_unique<State>()) {}
-RealLoop::~RealLoop() = default;
+// Asio gives a signal back to its default action, which would end a run that is being saved.
+RealLoop::~RealLoop() {
+  sigset_t handled, before;
+  sigemptyset(&handled);
+  for (int number : {SIGINT, SIGTERM}) sigaddset(&handled, number);
+  pthread_sigmask(SIG_BLOCK, &handled, &before);
+  state_->signals.clear();
+  state_->earlier_handlers.reset();
+  pthread_sigmask(SIG_SETMASK, &before, nullptr);
+}
 
 Nanos RealLoop::now() const { return state_->now(); }
 
@@ -85,6 +98,7 @@ void RealLoop::post(std::function<void()> fn) { asio::post(state_->context, std:
 
 void RealLoop::on_signal(std::function<void(int)> fn) {
   state_->on_signal = std::move(fn);
+  state_->earlier_handlers.emplace(nullptr);
   state_->signals.add(SIGINT);
   state_->signals.add(SIGTERM);
   state_->wait_signal();

@@ -64,7 +64,10 @@ std::string bug_row(const StoreScore& score) {
                                    ? ""
                                    : ", " + report::counted(score.tally.harness_failures,
                                                             "harness failure", "harness failures");
-  if (score.detections.empty()) return fmt::format("{} **missed**{} | | | | |\n", start, failures);
+  if (score.detections.empty())
+    return fmt::format("{} **{}**{} | | | | |\n", start,
+                       score.tally.runs == 0 && failures.empty() ? "not tried" : "missed",
+                       failures);
   const Detection& first = score.detections.front();
   return fmt::format("{} found ({}){} | {} | {} | {:.1f} | {} |\n", start, first.verdict, failures,
                      report::markdown_text(first.test_case), fmt::join(first.checkers, ", "),

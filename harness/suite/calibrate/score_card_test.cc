@@ -9,11 +9,13 @@ namespace {
 TEST(ScoreCard, CountsMissesFalseAlarmsAndTheMedian) {
   ScoreCard card;
   card.bugs = {{{"a", "N"}, {{.after = seconds(30), .client_visible = true}}},
-               {{"b", "N"}},
+               {{"b", "N"}, {}, {.runs = 2}},
                {{"c", "P"}, {{.after = seconds(10)}}}};
   for (const char* text : {"| b | N | **missed**", "| N | 1 of 2 | 1 | 30.0 |",
                            "| all | 2 of 3 | 1 | 20.0 |", "False alarms: not measured"})
     EXPECT_THAT(score_card_markdown(card), ::testing::HasSubstr(text));
+  card.bugs[1].tally = {};
+  EXPECT_THAT(score_card_markdown(card), ::testing::HasSubstr("| b | N | **not tried**"));
   card.correct_store = {.detections = {{.test_case = "set-5"}}, .tally = {.runs = 4}};
   const Value json = score_card_to_value(card);
   EXPECT_EQ(json["false_alarms"], Value(1));
