@@ -73,7 +73,8 @@ void list_into(const std::string& path, const std::string& prefix, size_t max_en
                            is_folder ? "folder"
                            : is_file ? "file"
                                      : "other",
-                           is_file ? int64_t{info.st_size} : 0});
+                           is_file ? int64_t{info.st_size} : 0,
+                           is_file ? std::min<int64_t>(info.st_size, info.st_blocks * 512) : 0});
     if (is_folder) list_into(path + "/" + name, prefix + name + "/", max_entries, out);
     if (out.cut) break;
   }

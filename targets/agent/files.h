@@ -23,6 +23,7 @@ struct ListEntry {
   std::string path;  // relative to the folder that was asked for
   std::string type;  // "file", "folder", "other"
   int64_t bytes = 0;
+  int64_t used = 0;  // those of them that are no hole
 };
 struct Listing {
   std::vector<ListEntry> entries;  // in no order; links are not followed

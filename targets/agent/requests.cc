@@ -456,7 +456,7 @@ void Agent::do_list(Request request, const Responder& responder) {
   if (!listing) return responder.fail(listing.error().message);
   json entries = json::array();
   for (const ListEntry& entry : listing->entries) {
-    entries.push_back({{"path", entry.path}, {"type", entry.type}, {"bytes", entry.bytes}});
+    entries.push_back({{"path", entry.path}, {"type", entry.type}, {"bytes", entry.used}});
   }
   responder.ok({{"entries", std::move(entries)}, {"cut", listing->cut}});
 }

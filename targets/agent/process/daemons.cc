@@ -284,7 +284,7 @@ json Daemons::observe() const {
     const auto threads = threads_of(members);
     ProcessUsage sum;
     for (pid_t process : members) {
-      const ProcessUsage usage = usage_of(process);
+      const ProcessUsage usage = usage_of(process, members.size() > 1);
       sum.cpu_ms += usage.cpu_ms;
       sum.resident_bytes += usage.resident_bytes;
       sum.descriptors += usage.descriptors;

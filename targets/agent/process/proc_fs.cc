@@ -38,6 +38,7 @@ struct Stat {
   char state = 0;  // 0: gone
   pid_t parent = 0, group = 0;
   long user_ticks = 0, system_ticks = 0, resident_pages = 0;
+  long children_user_ticks = 0, children_system_ticks = 0;  // of those that it has waited for
   int threads = 0;
 
   // The state is the first thread's. The others may outlive it, and keep files and sockets open.
@@ -50,9 +51,10 @@ Stat stat_of(pid_t process) {
   Stat stat;
   if (name_end == std::string::npos) return stat;
   sscanf(text.c_str() + name_end + 1,
-         " %c %d %d %*d %*d %*d %*u %*u %*u %*u %*u %ld %ld %*d %*d %*d %*d %d %*d %*u %*u %ld",
+         " %c %d %d %*d %*d %*d %*u %*u %*u %*u %*u %ld %ld %ld %ld %*d %*d %d %*d %*u %*u %ld",
          &stat.state, &stat.parent, &stat.group, &stat.user_ticks, &stat.system_ticks,
-         &stat.threads, &stat.resident_pages);
+         &stat.children_user_ticks, &stat.children_system_ticks, &stat.threads,
+         &stat.resident_pages);
   return stat;
 }
 
@@ -138,10 +140,15 @@ bool is_stopped(const ThreadState& thread) {
   return std::string_view("TtZXx").find(thread.state) != std::string_view::npos;
 }
 
-ProcessUsage usage_of(pid_t process) {
+ProcessUsage usage_of(pid_t process, bool shares_pages) {
   const Stat stat = stat_of(process);
-  return {(stat.user_ticks + stat.system_ticks) * 1'000 / sysconf(_SC_CLK_TCK),
-          stat.resident_pages * sysconf(_SC_PAGESIZE),
+  const long ticks =
+      stat.user_ticks + stat.system_ticks + stat.children_user_ticks + stat.children_system_ticks;
+  const auto shared = shares_pages ? static_cast<int64_t>(status_number(
+                                         text_in(folder_of(process) + "/smaps_rollup"), "Pss"))
+                                   : 0;
+  return {ticks * 1'000 / sysconf(_SC_CLK_TCK),
+          shared > 0 ? shared * 1'024 : stat.resident_pages * sysconf(_SC_PAGESIZE),
           std::ssize(numbers_in(folder_of(process) + "/fd"))};
 }
 

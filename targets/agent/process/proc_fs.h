@@ -36,7 +36,9 @@ struct ProcessUsage {
   int64_t resident_bytes = 0;
   int64_t descriptors = 0;  // without standard input; 0 if the caller may not list them
 };
-ProcessUsage usage_of(pid_t process);
+// The time includes that of ended children. With `shares_pages`, a page is divided among the
+// processes that map it (Pss), which takes the kernel longer.
+ProcessUsage usage_of(pid_t process, bool shares_pages = false);
 int64_t cpu_ms_of_groups(const std::set<pid_t>& groups);
 
 // Whether it has a file of which the path contains this in its memory: a library.
