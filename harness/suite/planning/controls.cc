@@ -38,6 +38,15 @@ bool precedes_modelled_power_loss(const RunFinding& finding, const RunEvidence& 
          finding.time < run.power_losses.first_modelled;
 }
 
+// An operator's actions are no faults, and without them there is no backup to restore.
+std::vector<FaultSpec> actions_of(const Plan& plan) {
+  std::vector<FaultSpec> actions;
+  for (const PlannedFault& fault : plan.faults)
+    if (fault.nemesis->is_action())
+      actions.push_back({std::string(fault.nemesis->kind()), fault.shapes});
+  return actions;
+}
+
 class ControlPlanner {
  public:
   ControlPlanner(const CertifyRequest& request, const std::vector<FailedCase>& failed)
@@ -85,12 +94,13 @@ class ControlPlanner {
       case Control::kAgain:
         return spec;
       case Control::kNoFaults:
-        if (plan->faults.empty()) return std::nullopt;
+        if (actions_of(*plan).size() == plan->faults.size()) return std::nullopt;
+        keep_only_faults(spec, actions_of(*plan));
         // Restarts and catching up may only hasten what more load would do as well.
-        return without_faults(
-            spec,
+        spec.time_limit =
             std::max(spec.time_limit,
-                     seconds(2) * (std::min(finding.time, kFaultlessLoadMax / 2) / seconds(1))));
+                     seconds(2) * (std::min(finding.time, kFaultlessLoadMax / 2) / seconds(1)));
+        return spec;
       case Control::kExt4:
         if (!has_ext4_ || follows_fault_of_model(finding, failed.run)) return std::nullopt;
         return possible(spec_on_ext4(spec));
