@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "checkers/history/rules.h"
+
 namespace assay {
 
 Anomaly anomaly_of(const History& history, std::span<const size_t> operations,
@@ -16,6 +18,7 @@ Anomaly anomaly_of(const History& history, std::span<const size_t> operations,
   for (const size_t id : operations) {
     if (of_watch && !is_watch(id)) continue;
     const Operation operation = history[id];
+    anomaly.in_list |= operation.f() == f::list && has_segment_rules(history.header());
     if (!operation.key().empty()) keys.emplace(operation.key().text());
     if (!operation.node().empty()) nodes.emplace(operation.node().text());
     begin = std::max(begin, operation.invoke_time());
@@ -35,9 +38,11 @@ void add_unlisted_anomaly(Anomaly anomaly, Verdict& verdict) {
   constexpr size_t kLocatedMax = 300;
   std::vector<Anomaly>& all = verdict.anomalies;
   if (all.size() < kLocatedMax) return all.push_back(std::move(anomaly));
-  const auto same = [&](const Anomaly& other) { return other.variant == anomaly.variant; };
+  const auto same = [&](const Anomaly& other) {
+    return other.variant == anomaly.variant && other.in_list == anomaly.in_list;
+  };
   if (std::none_of(all.begin() + kLocatedMax, all.end(), same))
-    all.push_back({.variant = std::move(anomaly.variant)});
+    all.push_back({.variant = std::move(anomaly.variant), .in_list = anomaly.in_list});
 }
 
 void locate_anomalies(const History& history, Verdict& verdict) {

@@ -15,6 +15,7 @@ inline constexpr std::string_view kRead = "read";  // the writes alone are consi
 inline constexpr std::string_view kWrite = "write";
 inline constexpr std::string_view kCas = "cas";
 inline constexpr std::string_view kLostWrite = "lost-write";
+inline constexpr std::string_view kStaleCopy = "stale-copy";  // another answer has the write
 inline constexpr std::string_view kUnwrittenValue = "unwritten-value";
 inline constexpr std::string_view kUpdate = "update";  // of a read-modify-write loop
 inline constexpr std::string_view kUnguarded = "unguarded";

@@ -66,6 +66,7 @@ struct Anomaly {
   Nanos end = kNever;              // it had shown by then
   std::vector<std::string> keys;   // empty: it is not about particular keys
   std::vector<std::string> nodes;  // empty: not known
+  bool in_list = false;            // it rests on the answer to a list, which may be all that is wrong
 };
 
 // What the faults of one kind did in a run.

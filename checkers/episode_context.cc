@@ -72,6 +72,8 @@ std::string effect_predicate(FaultEffect effect, bool plural) {
   return "";
 }
 
+}  // namespace
+
 std::string fault_clause(const HistoryHeader& header, const FaultInterval& fault) {
   const std::vector<Symbol> nodes = affected_nodes(fault);
   std::vector<std::string> names;
@@ -90,6 +92,8 @@ std::string fault_clause(const HistoryHeader& header, const FaultInterval& fault
   return fmt::format("{} {}{}", listed(names), predicate,
                      is_own_fault(header, fault.kind) ? " by `" + fault.kind + "`" : "");
 }
+
+namespace {
 
 std::string variant_clause(const NemesisOp& start) {
   if (const Value& failed = start.completion.value["failed"];

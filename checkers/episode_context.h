@@ -5,6 +5,7 @@
 #include <string>
 
 #include "checkers/checker.h"
+#include "checkers/history/vocabulary.h"
 
 namespace assay {
 
@@ -12,6 +13,9 @@ struct PrecedingEpisode {
   std::string sentence;  // empty: no episode came before
   Value script;          // its steps; null if the history does not have them
 };
+
+// "n1 and n2 lost power"
+std::string fault_clause(const HistoryHeader& header, const FaultInterval& fault);
 
 // Of the violation that decides the run's verdict.
 PrecedingEpisode episode_context(const History& history, const Verdict& run);

@@ -1,13 +1,24 @@
 #include "harness/console.h"
 
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <ctime>
 
 #include "results/report/markup.h"
 
 namespace assay {
+
+static size_t columns_of(int fd) {
+  constexpr long kLeast = 40;
+  winsize size{};
+  const char* given = std::getenv("COLUMNS");
+  long columns = given != nullptr ? std::strtol(given, nullptr, 10) : 0;
+  if (columns <= 0 && ::ioctl(fd, TIOCGWINSZ, &size) == 0) columns = size.ws_col;
+  return columns > 0 ? std::max(kLeast, columns) : TextOptions().width;
+}
 
 Console::Console(ConsoleOptions options) : options_(options), terminal_(::isatty(STDERR_FILENO)) {}
 
@@ -65,9 +76,22 @@ void Console::progress(std::string_view line) {
     std::fprintf(stderr, "%s\n", report::log_safe(line).c_str());
     return;
   }
-  std::fprintf(stderr, "\r\x1b[K%.*s", static_cast<int>(line.size()), line.data());
+  // A line that wraps could not be overwritten.
+  std::fprintf(stderr, "\r\x1b[K%s",
+               report::shortened(report::printable(line), columns_of(STDERR_FILENO) - 1).c_str());
   std::fflush(stderr);
   progress_shown_ = true;
+}
+
+void Console::step(std::string_view line, std::string_view so_far) {
+  if (!terminal_ || verbose()) return note(line);
+  progress(std::string(so_far).append(line));
+  log(line);
+}
+
+TextOptions Console::text_options() const {
+  const int fd = options_.json ? STDERR_FILENO : STDOUT_FILENO;
+  return {.color = color(), .width = columns_of(fd), .cuts = ::isatty(fd) != 0};
 }
 
 bool Console::color() const { return options_.color && !options_.json && ::isatty(STDOUT_FILENO); }

@@ -8,6 +8,8 @@
 #include <string>
 #include <string_view>
 
+#include "results/report/document.h"
+
 namespace assay {
 
 inline constexpr int kSilent = -2;  // a verbosity: nothing at all
@@ -41,7 +43,12 @@ class Console {
   // at growing intervals.
   void progress(std::string_view line);
 
+  // One of many steps: progress() on a terminal, where `so_far` comes first, and else note().
+  void step(std::string_view line, std::string_view so_far);
+
   bool color() const;  // of what say() writes
+  // The same, with the terminal's width or COLUMNS.
+  TextOptions text_options() const;
   bool json() const { return options_.json; }
   bool brief() const { return options_.verbosity < 0; }  // the verdict in one line
   bool verbose() const { return options_.verbosity > 0; }

@@ -43,7 +43,7 @@ std::string next_command(const Report& report, const ReportLinks& links) {
 }  // namespace
 
 void print_report(const Report& report, Console& console) {
-  const TextOptions options{.color = console.color()};
+  const TextOptions options = console.text_options();
   if (console.brief()) return console.say(text_line(report, options));
   console.say(text_summary(report, options), text_report(report, options));
 }

@@ -67,8 +67,8 @@ std::vector<std::string> cases_left_out(const Certificate& certificate) {
   return names;
 }
 
-std::string share_that_ran(const Certificate& certificate) {
-  if (!certificate.planned) return "";
+std::pair<size_t, size_t> cases_run_and_planned(const Certificate& certificate) {
+  if (!certificate.planned) return {};
   size_t ran = 0, all = 0;
   for (const PlannedCase& planned : *certificate.planned) {
     const auto cell = std::ranges::find(certificate.cells, planned.id, &CertificateCell::id);
@@ -76,6 +76,11 @@ std::string share_that_ran(const Certificate& certificate) {
     all += cases;
     if (cell != certificate.cells.end() && cell->status() != Status::kNotRun) ran += cases;
   }
+  return {ran, all};
+}
+
+std::string share_that_ran(const Certificate& certificate) {
+  const auto [ran, all] = cases_run_and_planned(certificate);
   return ran == all ? ""
                     : fmt::format("{} of {} ran", ran, counted(all, "test case", "test cases"));
 }
@@ -154,24 +159,35 @@ std::vector<std::string> limits_of(const Certificate& certificate, Guarantee gua
   return limits;
 }
 
-// A bug that shows in a share p of runs goes unseen in n of them with probability (1-p)^n.
-std::string confidence_bound(const Certificate& certificate) {
-  size_t runs = 0, invalid = 0;
+RunCounts count_runs(const Certificate& certificate) {
+  RunCounts counts;
   DistinctRuns decided, failed;
   for (const CertificateCell& cell : certificate.cells) {
     if (cell.control_for || cell.evidence.purpose.control_run) continue;
     const Status status = without_excused(cell.evidence, {}).outcome();
+    if (cell.status() != Status::kValid && !is_violation(status)) continue;
     const RunEvidence run = cell.full_evidence();
-    runs += (cell.status() == Status::kValid || is_violation(status)) && decided.is_new(run);
-    invalid += status == Status::kInvalid && failed.is_new(run);
+    counts.runs += decided.is_new(run);
+    counts.invalid += status == Status::kInvalid && failed.is_new(run);
+    counts.operations += cell.ok;
   }
-  if (runs == 0) return "no run reached a verdict, so there is no confidence bound";
-  std::string text = fmt::format("{} of {} runs were invalid", invalid, runs);
-  if (invalid > 0) return text;
+  return counts;
+}
+
+// A bug that shows in a share p of runs goes unseen in n of them with probability (1-p)^n.
+double RunCounts::detectable_percent() const {
+  return 100 * (1 - std::pow(0.05, 1.0 / static_cast<double>(runs)));
+}
+
+std::string confidence_bound(const Certificate& certificate) {
+  const RunCounts counts = count_runs(certificate);
+  if (counts.runs == 0) return "no run reached a verdict, so there is no confidence bound";
+  std::string text = fmt::format("{} of {} runs were invalid", counts.invalid, counts.runs);
+  if (counts.invalid > 0) return text;
   return fmt::format(
       "{}: a bug that appears in at least {:.1f}% of such runs would have been detected with 95% "
       "confidence",
-      text, 100 * (1 - std::pow(0.05, 1.0 / static_cast<double>(runs))));
+      text, counts.detectable_percent());
 }
 
 }  // namespace assay

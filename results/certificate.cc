@@ -297,6 +297,7 @@ Value certificate_to_value(const Certificate& certificate) {
   put(members, "version", Value(1));
   if (certificate.simulated) put(members, "backend", Value("sim"));
   put(members, "word", Value(to_string(certificate.verdict())));
+  put(members, "verdict", Value(to_string(certificate.verdict())));  // as a run calls it
   put(members, "sentence", Value(certificate.assessment.actual.reason));
   put(members, "apart_from_known", Value(to_string(certificate.assessment.apart_from_known.verdict)));
   if (!certificate.label.empty()) put(members, "label", Value(certificate.label));

@@ -14,6 +14,7 @@
 #include "checkers/history/value.h"
 #include "results/assessment/assess.h"
 #include "results/code_coverage.h"
+#include "results/report/failure_story.h"
 #include "results/requirement.h"
 
 namespace assay {
@@ -132,8 +133,7 @@ struct Certificate {
   std::map<std::string, NightlyCoverage> nights = {};  // by space; not read back
   FunctionCounts code_coverage = {};                   // not read back
   std::vector<std::string> unmatched_names = {};       // likewise
-  std::map<std::string, std::vector<std::string>> unusual_log_lines =
-      {};  // by fingerprint; likewise
+  std::vector<report::FailureStory> stories = {};      // of the first new failures; likewise
 
   Status verdict() const { return assessment.actual.verdict; }
 };
@@ -145,11 +145,20 @@ void assess_certificate(Certificate& certificate, const KnownFailures& known);
 std::string stop_text(const SuiteStop& stop);
 // Those that did not fit into the time, with the members of a pack in its place.
 std::vector<std::string> cases_left_out(const Certificate& certificate);
+std::pair<size_t, size_t> cases_run_and_planned(const Certificate& certificate);
 // "2 of 37 test cases ran"; empty if all planned ones did.
 std::string share_that_ran(const Certificate& certificate);
 
 // What no run of the suite did, although the guarantee's definition covers it.
 std::vector<std::string> limits_of(const Certificate& certificate, Guarantee guarantee);
+// Of the runs that reached a verdict, without negative controls and control runs.
+struct RunCounts {
+  int64_t runs = 0, invalid = 0, operations = 0;
+
+  // A bug that shows in this share of runs would have been detected with 95% confidence.
+  double detectable_percent() const;
+};
+RunCounts count_runs(const Certificate& certificate);
 // What the number of runs can say.
 std::string confidence_bound(const Certificate& certificate);
 
@@ -167,8 +176,8 @@ Result<Certificate> certificate_from_value(const Value& value, const std::string
 std::string certificate_html(const Certificate& certificate);
 std::string certificate_junit(const Certificate& certificate);
 std::string certificate_markdown(const Certificate& certificate);
-// For a terminal: about 20 lines, or all details. Both end with the verdict.
-std::string certificate_summary(const Certificate& certificate, const std::string& folder);
-std::string certificate_text(const Certificate& certificate, const std::string& folder);
+// For a terminal: one screen, or all details.
+std::string certificate_summary(const Certificate& certificate, const TextOptions& options);
+std::string certificate_text(const Certificate& certificate, const TextOptions& options);
 
 }  // namespace assay

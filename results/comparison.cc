@@ -77,6 +77,10 @@ void find_spec_differences(const ComparedTargets& targets, TargetComparison& com
 std::string bottleneck_note(const CpuLoad& cpu) {
   const double harness = cpu.driver + cpu.client_programs;
   const bool machine_busy = cpu.shared_cores > 0 && harness + cpu.servers > 0.75 * cpu.shared_cores;
+  if (cpu.shared_cores > 0 && cpu.others > 0.4 * cpu.shared_cores)
+    return fmt::format(
+        "other programs took about {:.1f} of the {} cores, so the store may be faster", cpu.others,
+        cpu.shared_cores);
   if (cpu.driver > 0.85)
     return fmt::format(
         "the driver was the bottleneck ({:.0f}% of its one core), so the store may be faster",

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "results/assessment/assess.h"
+#include "results/report/document.h"
 #include "results/requirement.h"
 #include "results/significance.h"
 
@@ -103,8 +104,8 @@ TargetComparison make_comparison(std::vector<ComparedTarget> targets,
 Value comparison_to_value(const TargetComparison& comparison);
 std::string_view comparison_schema();
 std::string comparison_verdicts(const TargetComparison& comparison);  // "raft VALID, etcd INVALID"
-std::string comparison_summary_text(const TargetComparison& comparison);
-std::string comparison_text(const TargetComparison& comparison);
+std::string comparison_summary_text(const TargetComparison& comparison, const TextOptions& options);
+std::string comparison_text(const TargetComparison& comparison, const TextOptions& options);
 std::string comparison_markdown(const TargetComparison& comparison);
 std::string comparison_html(const TargetComparison& comparison);
 

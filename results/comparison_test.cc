@@ -15,6 +15,11 @@ namespace {
 
 using testing::HasSubstr;
 
+std::string short_form(const TargetComparison& one) {
+  return comparison_summary_text(one, {.width = 1000});
+}
+std::string long_form(const TargetComparison& one) { return comparison_text(one, {.width = 1000}); }
+
 TEST(RelativeRequirements, HeedTheNoise) {
   const auto outcome = [](double ratio, double noise) {
     const auto around = [=](double mean) {
@@ -138,7 +143,7 @@ TEST(ComparisonForms, SayWhenAFaultMissedTheLeader) {
 }
 
 TEST(ComparisonForms, ShowTheViolationBesideTheSpeed) {
-  for (const auto render : {comparison_text, comparison_markdown, comparison_html}) {
+  for (const auto render : {long_form, comparison_markdown, comparison_html}) {
     const std::string text = render(sample::comparison());
     for (const char* part : {"INVALID", "Stale read", "4.00x", "within noise", "not measured",
                              "MISSED", "the driver was the bottleneck"})
@@ -172,8 +177,7 @@ TargetComparison fast_refuser_and_slow_store() {
 }
 
 TEST(ComparisonForms, EveryLatencyRatioHasTheErrorRatesBesideIt) {
-  for (const auto render :
-       {comparison_summary_text, comparison_text, comparison_markdown, comparison_html})
+  for (const auto render : {short_form, long_form, comparison_markdown, comparison_html})
     EXPECT_THAT(render(fast_refuser_and_slow_store()), HasSubstr(" (errors 32.0% vs 53.0%)"));
   int ratios = 0;
   for (const auto& row : report::comparison_detail_rows(fast_refuser_and_slow_store())) {
@@ -191,11 +195,11 @@ TEST(ComparisonForms, EveryLatencyRatioHasTheErrorRatesBesideIt) {
 
 TEST(ComparisonForms, OpenWithAShortSummaryOfWhatRanWhereAndWhen) {
   const TargetComparison comparison = fast_refuser_and_slow_store();
-  const std::string summary = comparison_summary_text(comparison);
+  const std::string summary = short_form(comparison);
   EXPECT_LE(std::ranges::count(summary, '\n'), 20) << summary;
-  EXPECT_THAT(summary, HasSubstr("Unequal conditions: nodes: 3 for a; 5 for etcd"));
+  EXPECT_THAT(summary, testing::ContainsRegex("Unequal conditions +nodes: 3 for a; 5 for etcd"));
   EXPECT_THAT(summary, testing::Not(HasSubstr("compaction")));
-  for (const auto render : {comparison_text, comparison_markdown, comparison_html}) {
+  for (const auto render : {long_form, comparison_markdown, comparison_html}) {
     const std::string text = render(comparison);
     for (const char* part :
          {"server 01234567", "etcd Version: 3.4.23", "box (2 cores)", "2026-03-04", "not tested"})
@@ -206,7 +210,7 @@ TEST(ComparisonForms, OpenWithAShortSummaryOfWhatRanWhereAndWhen) {
 }
 
 TEST(ComparisonForms, DoNotSayThatAClaimWasChecked) {
-  for (const auto render : {comparison_text, comparison_markdown, comparison_html}) {
+  for (const auto render : {long_form, comparison_markdown, comparison_html}) {
     const std::string text = render(fast_refuser_and_slow_store());
     EXPECT_THAT(text, testing::Not(HasSubstr("checked against")));
     EXPECT_THAT(text, testing::ContainsRegex("claims, tested or not[^\n]*survives power loss"));

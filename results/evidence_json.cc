@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "results/assessment/symptom.h"
 #include "results/json_lists.h"
 #include "results/text_map.h"
 
@@ -53,7 +54,9 @@ Value finding_value(const RunFinding& finding) {
                         {"suspects", list_to_value(finding.suspects, guarantee_id)},
                         {"check", finding.check},
                         {"witness", finding.witness},
-                        {"time", time_or_null(finding.time)}});
+                        {"time", time_or_null(finding.time)},
+                        {"in_list", finding.in_list ? Value(true) : Value()},
+                        {"part", finding.consequence ? symptom_of(finding).part : ""}});
 }
 
 RunFinding finding_in(const Value& value) {
@@ -65,7 +68,9 @@ RunFinding finding_in(const Value& value) {
           .suspects = parsed_names<GuaranteeSet>(value["suspects"], parse_guarantee),
           .check = text_member(value, "check"),
           .witness = text_member(value, "witness"),
-          .time = time_member(value, "time")};
+          .time = time_member(value, "time"),
+          .variant = text_member(value, "part"),
+          .in_list = value.bool_or("in_list", false)};
 }
 
 Value power_losses_value(const PowerLosses& losses) {
@@ -116,7 +121,8 @@ Value anomalies_to_value(const std::vector<Anomaly>& anomalies) {
                           {"begin", time_or_null(anomaly.begin)},
                           {"end", time_or_null(anomaly.end)},
                           {"keys", list_to_value(anomaly.keys)},
-                          {"nodes", list_to_value(anomaly.nodes)}});
+                          {"nodes", list_to_value(anomaly.nodes)},
+                          {"in_list", anomaly.in_list ? Value(true) : Value()}});
   });
 }
 
@@ -124,8 +130,8 @@ std::vector<Anomaly> anomalies_from_value(const Value& value) {
   std::vector<Anomaly> anomalies;
   for (const Value& item : items_in(value))
     anomalies.push_back({text_member(item, "variant"), time_member(item, "begin"),
-                         time_member(item, "end"), texts_in(item["keys"]),
-                         texts_in(item["nodes"])});
+                         time_member(item, "end"), texts_in(item["keys"]), texts_in(item["nodes"]),
+                         item.bool_or("in_list", false)});
   return anomalies;
 }
 

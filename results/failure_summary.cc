@@ -54,7 +54,7 @@ FailureSummary summarize_failures(std::span<const RunEvidence> runs, const Known
 std::string coarse_entry_warning(const FailureGroup& group) {
   if (group.covered.empty()) return "";
   return fmt::format(
-      R"(warning: the entry {} also covered {}; with "symptoms" it matches only what it lists)",
+      R"(the entry {} also covered {}; with "symptoms" it matches only what it lists)",
       group.entry.fingerprint, fmt::join(group.covered, ", "));
 }
 
@@ -70,15 +70,9 @@ std::string failures_text(const FailureSummary& summary) {
     if (status != FailureStatus::kNew) add("  reason: " + entry.reason);
     if (!proposal.empty()) add("for --known-failures, if this is one bug: [" + proposal + "]");
     if (!entry.expires.empty()) add("  last day: " + entry.expires);
-    if (!covered.empty()) add("  " + coarse_entry_warning(group));
+    if (!covered.empty()) add("  warning: " + coarse_entry_warning(group));
   }
   return text;
-}
-
-// Users' text cannot close the fence, because it never starts a line.
-std::string failures_markdown(const FailureSummary& summary) {
-  return summary.empty() ? ""
-                         : fmt::format("\n{}\n", report::markdown_block(failures_text(summary)));
 }
 
 Value failures_to_value(const FailureSummary& summary) {

@@ -14,6 +14,7 @@ struct FailedRun {
   std::string name;  // a test case or a run folder
   std::string run_folder;
   std::string witness;
+  std::string cluster = {};  // equal for the workloads of one run of a pack; only in a Failure
 };
 
 enum class FailureStatus { kNew, kExpired, kKnown, kNoLongerSeen };
@@ -37,7 +38,6 @@ std::string coarse_entry_warning(const FailureGroup& group);
 
 // Each is empty for an empty summary. A new failure comes with an entry to paste.
 std::string failures_text(const FailureSummary& summary);
-std::string failures_markdown(const FailureSummary& summary);
 Value failures_to_value(const FailureSummary& summary);
 
 }  // namespace assay

@@ -152,6 +152,19 @@ class PerformanceMeter {
     };
     out_.cpu = CpuLoad{cores("driver"), cores("clients"), to_seconds(servers) / span,
                        driver.back()->value.int_or("cores", 0)};
+    out_.cpu->others = busy_share(driver.front()->time, driver.back()->time) *
+                           static_cast<double>(out_.cpu->shared_cores) -
+                       out_.cpu->driver - out_.cpu->client_programs - out_.cpu->servers;
+  }
+
+  double busy_share(Nanos from, Nanos to) const {
+    double busy = 0, samples = 0;
+    for (const auto& [line, position] : history_.observations()) {
+      if (line.f != f::host || line.time < from || line.time > to) continue;
+      busy += static_cast<double>(100 - line.value.int_or("idle_percent", 100)) / 100;
+      ++samples;
+    }
+    return busy / std::max(samples, 1.0);
   }
 
   const History& history_;

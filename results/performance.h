@@ -55,6 +55,7 @@ struct CpuLoad {
   double client_programs = 0;
   double servers = 0;
   int64_t shared_cores = 0;  // of the driver's machine if the servers run there too, else 0
+  double others = 0;         // the rest of what kept that machine busy
 };
 
 struct Performance {

@@ -133,7 +133,8 @@ constexpr std::string_view kVerdict = R"json({
           "type": "object",
           "properties": {"variant": {"type": "string"}, "begin": {"type": "integer"}, "end": {"type": "integer"},
                          "keys": {"type": "array", "items": {"type": "string"}},
-                         "nodes": {"type": "array", "items": {"type": "string"}}}
+                         "nodes": {"type": "array", "items": {"type": "string"}},
+                         "in_list": {"type": "boolean"}}
         }},
         "exercised": {"title": "the items of a certificate's inventory that the run tested", "type": "array", "items": {"type": "string"}},
         "faults": {"title": "what the faults of each kind did", "type": "array", "items": {
@@ -431,6 +432,7 @@ constexpr std::string_view kCertificate = R"json({
     "format": {"const": "assay-certificate"},
     "version": {"const": 1},
     "word": {"anyOf": [{"$ref": "#/$defs/word"}, {"const": "failed"}]},
+    "verdict": {"title": "the same as word", "type": "string"},
     "rules": {"enum": [1, 2, 3, 4, 5, 6], "title": "2: the verdict is never better than the worst test case; 3: it follows from obligations and evidence; 4: its runs end with the final audit; 5: it has an inventory; 6: unchecked facts and undetected planted errors are no evidence"},
     "reservations": {"title": "what `assay verify --strict` refuses", "$ref": "#/$defs/texts"},
     "unmatched_names": {"title": "warnings about the description, the profile and the known failures", "$ref": "#/$defs/texts"},

@@ -97,6 +97,15 @@ Difference test_difference(const Samples& baseline, const Samples& other, double
                                                             : Difference::kWithinNoise;
 }
 
+Measurement typical_of(const Samples& samples, double resolution) {
+  const Spread spread = spread_of(samples);
+  const bool is_exact =
+      !has_bound(samples, ValueBound::kAtLeast) && !has_bound(samples, ValueBound::kAtMost);
+  if (!is_exact || spread.min.value < resolution || spread.min.value == spread.max.value)
+    return spread.median;
+  return {std::exp(LogMean(samples, resolution).mean)};
+}
+
 Spread spread_of(Samples samples) {
   std::ranges::sort(
       samples, {}, [](const Measurement& sample) { return std::pair(sample.value, sample.bound); });

@@ -30,5 +30,8 @@ struct Spread {
   Measurement min, median, max;
 };
 Spread spread_of(Samples samples);  // requires a sample
+// The trimmed geometric mean, of which a Ratio is the quotient. The median where a sample is only a
+// bound, or too small for a logarithm to mean anything.
+Measurement typical_of(const Samples& samples, double resolution);
 
 }  // namespace assay

@@ -1,3 +1,6 @@
+#include <unistd.h>
+
+#include "checkers/history/unmatched_name.h"
 #include "targets/adapters/exec/exec_target.h"
 #include "targets/adapters/exec/program_connector.h"
 #include "targets/adapters/memory.h"
@@ -50,8 +53,12 @@ Result<TargetInfo> load_target(const std::string& name) {
     return exec::exec_target(std::move(*description));
   }
   std::string known;
-  for (const TargetInfo& target : all_targets()) known += target.name + ", ";
-  return input_error("unknown target \"" + name + "\": expected one of " + known +
+  std::vector<std::string> names;
+  for (const TargetInfo& target : all_targets()) known += names.emplace_back(target.name) + ", ";
+  const std::string described = name + "/" + name + ".json";  // as `assay init` writes it
+  if (::access(described.c_str(), F_OK) == 0)
+    return input_error("unknown target \"" + name + "\": expected its description, " + described);
+  return input_error("unknown target \"" + name + "\"" + did_you_mean(name, names) + ": expected one of " + known +
                      "or a target description such as ./mystore.json");
 }
 

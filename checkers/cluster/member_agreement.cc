@@ -75,10 +75,10 @@ std::optional<Verdict> check_chains(const std::vector<StatusSample>& samples,
     const auto& [a, b] = lowest->second;
     verdict = conflict(
         "chains",
-        "log divergence: members differ at index " +
+        "different hashes: members differ at index " +
             std::to_string(lowest->first),
         {std::string(b.node.text()) + " and " + std::string(a.node.text()) + " had both applied " +
-             std::to_string(lowest->first) + " entries, but not the same ones",
+             std::to_string(lowest->first) + " entries, but their hashes differ",
          where(a.node, a.time) + ": applied " + std::to_string(lowest->first) + ", chain hash " +
              std::string(a.chain.text()),
          where(b.node, b.time) + ": applied " + std::to_string(lowest->first) + ", chain hash " +

@@ -49,7 +49,7 @@ TEST(MemberAgreement, OneIndexWithTwoHashesIsInvalid) {
   EXPECT_THAT(verdict.reason, HasSubstr("members differ at index 7"));
   ASSERT_TRUE(verdict.find("chains")->witness);
   EXPECT_EQ(verdict.find("chains")->witness->lines[0],
-            "n2 and n1 had both applied 7 entries, but not the same ones");
+            "n2 and n1 had both applied 7 entries, but their hashes differ");
 }
 
 TEST(MemberAgreement, TheHashesGivenAtTheEndCountAsWell) {

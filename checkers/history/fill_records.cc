@@ -62,12 +62,15 @@ Value to_value(const CopyCheck& check) {
          {Symbol("found"), one.found},
          {Symbol("expected"), Value::array(Value::Array(one.expected.begin(), one.expected.end()))},
          {Symbol("text"), one.text}}));
-  return Value::object({{Symbol("kind"), to_string(check.kind)},
+  Value::Object members{{Symbol("kind"), to_string(check.kind)},
                         {Symbol("name"), check.name},
                         {Symbol("flaw"), to_string(check.flaw)},
                         {Symbol("text"), check.text},
                         {Symbol("since"), check.since.count},
-                        {Symbol("mismatches"), Value::array(std::move(mismatches))}});
+                        {Symbol("mismatches"), Value::array(std::move(mismatches))}};
+  if (check.in_list) members.emplace_back(Symbol("in_list"), true);
+  if (check.is_returned) members.emplace_back(Symbol("returned"), true);
+  return Value::object(std::move(members));
 }
 
 std::optional<FillSize> fill_size(const History& history) {
@@ -102,7 +105,8 @@ std::vector<CopyCheck> copy_checks(const History& history) {
                         copy_word(kCopyFlaws, value.text_or("flaw", ""), CopyFlaw::kUndecided),
                         std::string(value.text_or("text", "")),
                         std::min(line.time, Nanos{std::max<int64_t>(0, value.int_or("since", 0))}),
-                        line.time, mismatches_in(value["mismatches"])});
+                        line.time, mismatches_in(value["mismatches"]),
+                        value.bool_or("in_list", false), value.bool_or("returned", false)});
   return checks;
 }
 

@@ -77,6 +77,8 @@ struct CopyCheck {
   Nanos since = {};  // how long before this line the wait began, or the backup ended
   Nanos time = {};   // of the line
   std::vector<KeyMismatch> mismatches;  // on which its flaw rests
+  // Of the first mismatch: a list gave it, and another answer for its key was right.
+  bool in_list = false, is_returned = false;
 };
 
 Value to_value(const FillSize& size);

@@ -45,6 +45,11 @@ bool is_likely_typo(std::string_view name, std::string_view meant) {
   return edit_distance(name_stem(name), name_stem(meant)) <= std::min<size_t>(2, meant.size() / 3);
 }
 
+std::string did_you_mean(std::string_view name, const std::vector<std::string>& valid) {
+  const std::string nearest = nearest_name(name, valid);
+  return is_likely_typo(name, nearest) ? fmt::format(" (did you mean {:?}?)", nearest) : "";
+}
+
 std::string unmatched_name(std::string_view where, std::string_view name, std::string_view what,
                            const std::vector<std::string>& valid) {
   return fmt::format(

@@ -268,6 +268,8 @@ class Durable : public Checker {
                                          : judge_by(Register(history, track, scale), reads, latest);
       if (!found) return;
       if (counters || holds_arrays(track)) found->variant = anomaly_variant::kUpdate;
+      if (found->variant.empty() && has_segment_rules(history.header()))
+        tell_stale_from_lost(history, Register(history, track, scale), reads, *found);
       findings.add(track.key, std::move(*found));
     });
     findings.conclude();
@@ -288,6 +290,15 @@ class Durable : public Checker {
   }
 
  private:
+  // A write is lost only if no node returns it.
+  static void tell_stale_from_lost(const History& history, const Register& form,
+                                 const std::vector<KeyEvent>& reads, Finding& found) {
+    const auto right = std::ranges::find_if(reads, [&](const KeyEvent& read) { return !form.judge(read); });
+    if (right == reads.end()) return;
+    found.anomaly = "stale node";
+    found.headline += "; " + place(history[right->id]) + " has " + shown(right->value);
+    found.variant = anomaly_variant::kStaleCopy;
+  }
   // Reads of copies that may be old are bad only together.
   template <typename Judge>
   static std::optional<Finding> first_bad(const std::vector<KeyEvent>& reads, bool latest,

@@ -28,8 +28,15 @@ TEST(Durable, TheLastAcknowledgedWriteOrAnUnknownOneIsThereInTheEnd) {
   EXPECT_EQ(judge(kWrites + kUnknown + last("7")).safety, Safety::kValid);
 }
 
-TEST(Durable, AnAcknowledgedWriteThatIsGoneIsLostOnWhicheverNode) {
-  const Verdict verdict = judge(kWrites + last("5") + last("1", "n3"));
+TEST(Durable, AWriteThatAnotherNodeReturnsIsNotLost) {
+  const Verdict verdict = judge(kWrites + last("5") + last("1", "n3"), R"({"workload":"register"})");
+  EXPECT_EQ(verdict.safety, Safety::kInvalid);
+  EXPECT_EQ(verdict.reason, "stale node on k");
+  EXPECT_THAT(headline_of(verdict), testing::EndsWith("; n1 has 5"));
+}
+
+TEST(Durable, AnAcknowledgedWriteThatNoNodeReturnsIsLost) {
+  const Verdict verdict = judge(kWrites + last("1", "n3") + last("1"), R"({"workload":"register"})");
   EXPECT_EQ(verdict.reason, "lost acknowledged write on k");
   EXPECT_EQ(headline_of(verdict), "n3 has 1 in the final read, although 5 by p0 was acknowledged"
                                   " after it");

@@ -2,6 +2,7 @@
 // answer with those that were expected, and decides what it and the errors mean for the store.
 #include <map>
 
+#include "checkers/anomalies.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/requests.h"
 #include "checkers/cluster/shortfall.h"
@@ -72,7 +73,9 @@ void count_the_rest(std::span<const FillError> errors, int64_t backups, int64_t 
 }
 
 Verdict verdict_on_copy(const History& history, const CopyCheck& check) {
-  const std::string flaw(to_string(check.flaw));
+  const bool is_stale_copy =
+      check.kind == CopyKind::kKeys && check.flaw == CopyFlaw::kLost && check.is_returned;
+  const std::string flaw(is_stale_copy ? anomaly_variant::kStaleCopy : to_string(check.flaw));
   Verdict verdict{.name = check.name.empty() ? "nodes" : check.name, .reason = check.text};
   const Nanos began = check.time - check.since;
   switch (check.flaw) {
@@ -103,7 +106,7 @@ Verdict verdict_on_copy(const History& history, const CopyCheck& check) {
     default:
       verdict.safety = Safety::kInvalid;
       verdict.witness = witness_of(check);
-      verdict.anomalies = {{.begin = began, .end = began}};
+      verdict.anomalies = {{.begin = began, .end = began, .in_list = check.in_list}};
   }
   for (Anomaly& anomaly : verdict.anomalies)
     anomaly.variant = check.kind == CopyKind::kKeys   ? flaw

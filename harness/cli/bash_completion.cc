@@ -1,5 +1,10 @@
 #include "checkers/history/formatting.h"
 #include "harness/cli/command_info.h"
+#include "harness/cli/glossary.h"
+#include "harness/suite/planning/profile.h"
+#include "nemesis/nemesis.h"
+#include "targets/api/target.h"
+#include "workloads/workload.h"
 
 namespace assay {
 namespace {
@@ -25,6 +30,24 @@ _{0}() {{
 complete -o default -F _{0} {0}
 )sh";
 
+// Its choices, or else the built-in names of a value that may also be the user's own.
+std::vector<std::string> names_for(const OptionInfo& option) {
+  std::vector<std::string> names = option.choices;
+  const std::string& which = option.flags.empty() ? option.value : option.flags.front();
+  if (which == "--target")
+    for (const TargetInfo& target : all_targets()) names.push_back(target.name);
+  if (which == "--nemesis")
+    for (const Nemesis* nemesis : all_nemeses()) names.emplace_back(nemesis->kind());
+  if (which == "--workload")
+    for (const Workload* workload : all_workloads()) names.emplace_back(workload->name());
+  if (which == "--profile")
+    for (const auto& [file, text] : profile_files())
+      names.emplace_back(file.substr(0, file.rfind('.')));
+  if (which == "TOPIC")
+    for (const GlossaryEntry& entry : glossary()) names.emplace_back(entry.name);
+  return names;
+}
+
 std::string completion_branch(std::string_view pattern, const CommandInfo& command) {
   std::vector<std::string> flags, words;
   std::string values;
@@ -32,11 +55,12 @@ std::string completion_branch(std::string_view pattern, const CommandInfo& comma
   for (const CommandInfo& child : command.commands) words.push_back(child.name);
   for (const OptionInfo& option : command.options) {
     flags.insert(flags.end(), option.flags.begin(), option.flags.end());
+    const std::vector<std::string> names = names_for(option);
     if (option.flags.empty()) {
-      words.insert(words.end(), option.choices.begin(), option.choices.end());
+      words.insert(words.end(), names.begin(), names.end());
     } else if (!option.value.empty()) {
       values += fmt::format("        {}) flags='' words='{}' ;;\n", fmt::join(option.flags, "|"),
-                            fmt::join(option.choices, " "));
+                            fmt::join(names, " "));
     }
   }
   return fmt::format(
@@ -51,7 +75,7 @@ std::string completion_branch(std::string_view pattern, const CommandInfo& comma
 }  // namespace
 
 std::string bash_completion(const CommandInfo& program) {
-  std::string branches = completion_branch("", program);
+  std::string branches = completion_branch("", program) + completion_branch("help", program);
   for (const CommandInfo& command : program.commands)
     branches += completion_branch(command.name, command);
   return fmt::format(kCompletionScript, program.name, branches);

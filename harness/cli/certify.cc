@@ -66,31 +66,6 @@ Result<void> take_executor(const CertifyArgs& args, CertifyOptions& options) {
   return {};
 }
 
-// The suite that `given` stands for: "latest" or "DIR/latest" for the newest, or a folder that holds
-// only one. Any other path is returned as it is.
-Result<std::string> suite_folder_of(const std::string& given) {
-  namespace fs = std::filesystem;
-  std::error_code error;
-  const auto is_suite = [](const fs::path& folder) {
-    std::error_code ignored;
-    return fs::exists(folder / "certify.json", ignored) || fs::exists(folder / "certificate.json", ignored);
-  };
-  const bool latest = fs::path(given).filename() == "latest" && !fs::exists(given, error);
-  if (!latest && (is_suite(given) || !fs::is_directory(given, error))) return given;
-  fs::path parent = latest ? fs::path(given).parent_path() : fs::path(given);
-  if (parent.empty()) parent = CertifyArgs{}.out;
-  // certify.json is written once, when a suite begins.
-  std::vector<std::pair<fs::file_time_type, std::string>> suites;
-  for (fs::directory_iterator entry(parent, error), end; !error && entry != end; entry.increment(error)) {
-    std::error_code ignored;
-    if (is_suite(entry->path())) suites.emplace_back(fs::last_write_time(entry->path() / "certify.json", ignored), entry->path());
-  }
-  if (suites.empty()) return input_error(fmt::format("{}: expected a certificate in this folder, found none", parent.string()));
-  if (!latest && suites.size() > 1)
-    return input_error(fmt::format("{}: expected one certificate, found {}: name one, or {}", given, suites.size(), (parent / "latest").string()));
-  return std::ranges::max(suites).second;
-}
-
 Result<CertifyRequest> request_of(const CertifyArgs& args) {
   CertifyRequest request;
   request.backend = args.backend;
@@ -211,6 +186,29 @@ Result<ModelCommands> models_of(const VerifyArgs& args) {
 }
 
 }  // namespace
+
+Result<std::string> suite_folder_of(const std::string& given) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  const auto is_suite = [](const fs::path& folder) {
+    std::error_code ignored;
+    return fs::exists(folder / "certify.json", ignored) || fs::exists(folder / "certificate.json", ignored);
+  };
+  const bool latest = fs::path(given).filename() == "latest" && !fs::exists(given, error);
+  if (!latest && (is_suite(given) || !fs::is_directory(given, error))) return given;
+  fs::path parent = latest ? fs::path(given).parent_path() : fs::path(given);
+  if (parent.empty()) parent = CertifyArgs{}.out;
+  // certify.json is written once, when a suite begins.
+  std::vector<std::pair<fs::file_time_type, std::string>> suites;
+  for (fs::directory_iterator entry(parent, error), end; !error && entry != end; entry.increment(error)) {
+    std::error_code ignored;
+    if (is_suite(entry->path())) suites.emplace_back(fs::last_write_time(entry->path() / "certify.json", ignored), entry->path());
+  }
+  if (suites.empty()) return input_error(fmt::format("{}: expected a certificate in this folder, found none", parent.string()));
+  if (!latest && suites.size() > 1)
+    return input_error(fmt::format("{}: expected one certificate, found {}: name one, or {}", given, suites.size(), (parent / "latest").string()));
+  return std::ranges::max(suites).second;
+}
 
 int certify_verb(const CertifyArgs& args) {
   if (!args.probe.empty()) {

@@ -5,6 +5,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
+#include "checkers/history/unmatched_name.h"
 #include "harness/cli/command_info.h"
 #include "harness/cli/describe_command.h"
 #include "harness/cli/help.h"
@@ -229,6 +230,7 @@ class Cli {
     std::vector<const char*> words(argv_, argv_ + argc_);
     if (argc_ > 1 && std::string_view(argv_[1]) == "help") {
       words.erase(words.begin() + 1);
+      if (words.size() == 2 && std::string_view(words[1]) == "all") return print_document(program_help(describe()));
       if (words.size() > 1 && !is_command(words[1])) return fail(input_error(unknown_command(words[1])));
       words.push_back("--help");
     }
@@ -236,10 +238,14 @@ class Cli {
       app_.parse(static_cast<int>(words.size()), words.data());
     } catch (const CLI::CallForHelp&) {
       const std::vector<CLI::App*> chosen = app_.get_subcommands();
-      return print_document(chosen.empty() ? program_help(describe()) : command_help(describe_command(*chosen.front())));
+      if (chosen.empty()) return print_document(short_help(describe()));
+      const bool is_short = std::ranges::count(words, std::string_view("-h")) > 0;
+      const CommandInfo command = describe_command(*chosen.front());
+      return print_document(is_short ? usual_options_help(command) : command_help(command));
     } catch (const CLI::CallForVersion&) {
       return version_verb();
     } catch (const CLI::ParseError& error) {
+      if (argc_ < 2) print_document(short_help(describe()));
       return fail(input_error(one_line(error.what())));
     }
     for (const CLI::App* command : app_.get_subcommands())
@@ -254,8 +260,11 @@ class Cli {
  private:
   static bool is_command(std::string_view word) { return !example_of(word).empty(); }
 
-  static std::string unknown_command(std::string_view word) {
-    return fmt::format("unknown command {:?}: expected run, certify, check or another from `assay --help`", word);
+  std::string unknown_command(std::string_view word) const {
+    std::vector<std::string> names;
+    for (const CommandInfo& command : describe().commands) names.push_back(command.name);
+    return fmt::format("unknown command {:?}{}: expected run, certify, check or another from `assay help all`", word,
+                       did_you_mean(word, names));
   }
 
   // CLI11 speaks in several lines, and in its own way of an unknown command.
@@ -266,13 +275,12 @@ class Cli {
     for (char& c : text) {
       if (c == '\n') c = ' ';
     }
-    if (chosen.empty() || chosen.front()->get_option_no_throw("--target") == nullptr) return text;
-    for (const std::string& extra : chosen.front()->remaining())
-      if (find_target(extra) != nullptr || extra.ends_with(".json")) return text + target_hint(extra);
+    const auto extras = chosen.empty() ? std::vector<std::string>() : chosen.front()->remaining();
+    if (std::ranges::count(extras, "--nemesis") + std::ranges::count(extras, "--workload") > 0 &&
+        chosen.front()->get_option_no_throw("--case") != nullptr)
+      return text + "; certify takes its workloads and faults from the profile: use --case, or `assay run`";
     return text;
   }
-
-  static std::string target_hint(const std::string& word) { return "; to choose a store, use --target " + word; }
 
   CLI::App* define(const char* name, const char* help, std::function<int()> act) {
     CLI::App* sub = app_.add_subcommand(name, help);
@@ -285,7 +293,7 @@ class Cli {
     CLI::App* sub =
         define("run", "start a cluster, run a workload under faults, and check the history",
                [this] { return run(); });
-    sub->add_option("SPEC", spec_path_, "a spec file (JSON); options override it");
+    sub->add_option("SPEC", spec_path_, "the store, or a spec file (JSON) that the options override");
     add_spec_flags(*sub, flags_);
     add_run_option(*sub, "seed", seed_);
     sub->add_option("--seeds", seeds_, "run once for each seed from A to B")->type_name("A..B");
@@ -301,9 +309,14 @@ class Cli {
 
   int run() {
     if (!spec_path_.empty()) {
-      if (auto read = read_spec(spec_path_, run_.spec); !read)
-        return fail(load_target(spec_path_) ? input_error(read.error().message + target_hint(spec_path_)) : read.error());
-      run_.forwarded.push_back(spec_path_);
+      if (auto read = read_spec(spec_path_, run_.spec); read) {
+        run_.forwarded.push_back(spec_path_);
+      } else if (load_target(spec_path_) && flags_["target"].values.empty()) {
+        run_.spec = {};
+        flags_["target"].values = {std::exchange(spec_path_, "")};
+      } else {
+        return fail(read.error());
+      }
     }
     if (auto taken = take_spec_flags(flags_, run_.spec, run_.forwarded); !taken)
       return fail(taken.error());
@@ -344,8 +357,8 @@ class Cli {
     CLI::App* sub =
         define("try", "test how a target's client handles timeouts, crashes and lost responses",
                [this] { return try_target(); });
-    sub->add_option("TARGET", try_target_, "target name, or path to a store description")
-        ->required();
+    sub->add_option("TARGET", try_target_, "target name, or path to a store description");
+    sub->add_option("--target", try_target_, "the same")->type_name("TARGET")->excludes("TARGET");
     sub->add_option("--nodes", try_nodes_, "size of the cluster (default 3)")
         ->check(CLI::Range(1, 64));
     sub->add_option("--set", try_settings_, "set a target option (repeatable)")
@@ -360,6 +373,7 @@ class Cli {
   }
 
   int try_target() {
+    if (try_target_.empty()) return fail(input_error("TARGET is required"));
     try_.spec.nodes = try_nodes_;
     std::vector<std::pair<const char*, std::string>> given{{"target", try_target_}};
     if (!try_net_.empty()) given.emplace_back("net", try_net_);
@@ -380,6 +394,7 @@ class Cli {
       of_the_suite.push_back(option);
       return option;
     };
+    suite_option(sub->add_option("STORE", certify_store_, "as --target"));
     suite_option(sub->add_option("--target", certify_.targets,
                     "stores to certify (default raft); several are compared in a table, and naive selects "
                     "the nine flawed designs"))
@@ -455,7 +470,7 @@ class Cli {
         ->allow_extra_args(false);
     sub->add_option("--probe", certify_.probe,
                     "print what this machine lacks for the suite in DIR, then exit (used by --executor slurm)")
-        ->type_name("DIR")
+        ->group("")
         ->check(not_empty());
     auto* resume = sub->add_option("--resume", certify_.resume,
                                    "resume the suite in this folder, or the latest; it keeps the options that decide what is tested")
@@ -497,6 +512,7 @@ class Cli {
 
   int certify() {
     if (auto taken = take_seed(certify_.seed); !taken) return fail(taken.error());
+    if (!certify_store_.empty()) certify_.targets.push_back(certify_store_);
     certify_.voice = voice_;
     return certify_verb(certify_);
   }
@@ -756,10 +772,10 @@ class Cli {
   void define_list() {
     CLI::App* sub = define("list", "list targets, workloads, faults, checkers and more", [this] { return list_verb(list_); });
     sub->add_option("WHAT", list_.what,
-                    "targets, workloads, faults (or nemeses), sequences, roles (the tunings), checkers, models, experiments, clauses, bugs or runs")
+                    "targets, workloads, faults (or nemeses), sequences, tunings (or roles), checkers, models, experiments, guarantees (or clauses), profiles, bugs or runs")
         ->required()
         ->check(CLI::IsMember({"targets", "workloads", "faults", "nemeses", "sequences", "roles", "checkers", "models",
-                               "experiments", "clauses", "bugs", "runs"}));
+                               "experiments", "clauses", "bugs", "runs", "tunings", "guarantees", "profiles"}));
     sub->add_option("TARGET", list_.target, "with targets: the one to show, with its options and their defaults");
     auto* json = sub->add_flag("--json", list_.json, "print JSON");
     sub->add_flag("--markdown", list_.markdown, "print a Markdown table")->excludes(json);
@@ -867,7 +883,7 @@ class Cli {
   Voice voice_;
   bool quiet_ = false, verbose_ = false, no_color_ = false;
   std::string spec_path_, seed_, seeds_, topic_;
-  std::string language_;
+  std::string language_, certify_store_;
   InitOptions init_;
   VerifyArgs verify_;
   std::vector<std::string> topic_words_;

@@ -59,8 +59,11 @@ TEST(CommandLine, ExplainTakesSeveralWordsAndOptionNames) {
 }
 
 TEST(Help, ShowsEveryCommandInAGroupAndWithAnExampleOfItsOwnOptions) {
-  const std::string overview = output_of({"--help"});
-  EXPECT_EQ(output_of({"help"}), overview);
+  const std::string overview = output_of({"help", "all"});
+  EXPECT_EQ(output_of({"help"}), output_of({"--help"}));
+  EXPECT_LE(std::ranges::count(output_of({"--help"}), '\n'), 24);
+  for (const char* command : {"run", "certify", "compare", "check"})
+    EXPECT_LE(std::ranges::count(output_of({command, "-h"}), '\n'), 32) << command;
   EXPECT_THAT(overview, testing::ContainsRegex("Test:\n  run .*Inspect:.*Set up:.*Advanced:"));
   for (const CommandInfo& command : describe_command_line().commands) {
     SCOPED_TRACE(command.name);
@@ -97,7 +100,7 @@ TEST(ManPage, DocumentsCommandsArgumentsAndGroupedOptions) {
   for (const CommandInfo& command : describe_command_line().commands)
     EXPECT_THAT(page, HasSubstr(".SS \"assay " + command.name));
   EXPECT_THAT(page, HasSubstr("assay shell [OPTIONS] RUN NODE [CMD...]"));
-  EXPECT_THAT(page, HasSubstr("\\fB\\-\\-shard\\fR \\fII/N\\fR\nrun slice I of N"));
+  EXPECT_THAT(page, HasSubstr("\\fB\\-\\-shard I/N\\fR\nrun slice I of N"));
   EXPECT_THAT(page, HasSubstr("\\fB\\-\\-junit\\fR\n"));
 }
 

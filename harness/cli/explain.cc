@@ -10,6 +10,7 @@
 #include "checkers/history/json_text.h"
 #include "checkers/models/registry.h"
 #include "harness/cli/glossary.h"
+#include "harness/cli/help.h"
 #include "harness/cli/stored_run.h"
 #include "harness/cli/verbs.h"
 #include "harness/suite/experiment/experiment.h"
@@ -65,7 +66,8 @@ std::string explain_fingerprint(std::string_view topic) {
     for (const Guarantee guarantee : kind.violates) violated.insert(info_of(guarantee).name);
   }
   if (checks.empty()) return "";
-  return fmt::format("{} (fingerprint): found by {}\n  violates: {}\n", topic, fmt::join(checks, ", "), fmt::join(violated, ", "));
+  return fmt::format("{} (fingerprint): found by {}\n{}", topic, fmt::join(checks, ", "),
+                     violated.empty() ? "" : fmt::format("  violates: {}\n", fmt::join(violated, ", ")));
 }
 
 // "isolation/G2-item-realtime" is a G2-item.
@@ -97,7 +99,7 @@ std::string witness_context(const RunFolder& folder, const Verdict& verdict) {
     text += fmt::format("  {}: {}\n", name, report::printable(row));
   info.folder = folder.path();
   report::read_crash_logs(folder.path(), *history, info);
-  text += report::crashes_text(report::find_crashes(*history), info);
+  text += to_terminal(report::crashes_document(report::find_crashes(*history), info), report::kLong, {});
   return text.empty() ? text : text + "\n";
 }
 
@@ -118,7 +120,7 @@ std::string explain_run(const RunFolder& folder, const Verdict& verdict) {
 
 std::string topic_list() {
   std::string text;
-  for (const GlossaryEntry& entry : glossary()) text += fmt::format("{}\n", entry.name);
+  for (const GlossaryEntry& entry : glossary()) text += labelled_paragraph(entry.name, entry.first_sentence(), 24);
   return text + "or any name from `assay list`, an option such as rate, a member or claim of descriptions, or a run folder\n";
 }
 

@@ -24,6 +24,62 @@ const std::vector<GlossaryEntry>& glossary() {
        "stale-read. Failures listed in --known-failures FILE stay INVALID or BLOCKED, but do\n"
        "not affect the exit code. `assay shrink RUN` finds a small spec with the same\n"
        "fingerprint.\n"},
+      {"failure",
+       {"symptom"},
+       "A failure is a group of violations that one bug probably caused, named after the worst\n"
+       "thing that a client suffered. Its other symptoms and all its fingerprints are listed.\n"},
+      {"description",
+       {},
+       "A description is the JSON file that says how to start a store, how to talk to it, and\n"
+       "what it claims. `assay init` writes one.\n"},
+      {"action",
+       {"maintenance"},
+       "An action is something that an operator does to a healthy store, such as a backup. A\n"
+       "description lists its commands. It may fail under a fault, but must not harm the store.\n"},
+      {"restore",
+       {"backup"},
+       "A restore loads a backup into a new cluster, which must then hold the data of one\n"
+       "instant during that backup.\n"},
+      {"view",
+       {},
+       "A view is a second way to read the data, such as an index. It must agree with the data.\n"},
+      {"reservation",
+       {"unchecked fact", "not checked"},
+       "A reservation limits a VALID verdict: something was recorded but could not be checked,\n"
+       "or a guarantee was not fully tested. `assay verify --strict` refuses reservations.\n"},
+      {"scenario",
+       {"situation", "goal"},
+       "A scenario is an order of faults that a run aims for, such as a crash during an\n"
+       "election. A run that misses its scenarios is VACUOUS.\n"},
+      {"control-run",
+       {"diagnostic rerun", "cause"},
+       "A control run repeats a failing test case with one change, such as without faults or on\n"
+       "ext4, to show what the failure needs. --control-time limits them.\n"},
+      {"self-check",
+       {"planted error", "deliberate error"},
+       "The self-check shows that Assay would have noticed a bug: it puts errors into copies of\n"
+       "the histories, and tests stores with known flaws. Your store is not changed.\n"},
+      {"set-aside",
+       {"excuse", "excused", "outside cause"},
+       "An outage is set aside if something outside the store explains it, such as a stalled\n"
+       "machine. It does not count against the store.\n"},
+      {"recovery-check",
+       {"final audit", "audit", "final read"},
+       "The recovery check ends a run. All faults are healed, every node is asked for the data,\n"
+       "and the store must take writes again.\n"},
+      {"fill",
+       {"preloaded keys", "sweep", "full scan"},
+       "The fill is a set of keys that Assay writes before the load, and reads back at the end.\n"
+       "It gives the store its size, and backups and views their content.\n"},
+      {"crash-point",
+       {"failed call", "injected I/O error"},
+       "A crash point is a place among a store's file system calls at which Assay cuts the\n"
+       "power. A failed call is the same with an I/O error instead.\n"},
+      {"segment",
+       {},
+       "A segment is the part of a soak between two checks. Only the last one keeps its "
+       "history.\n"},
+      {"pack", {}, "A pack is one run that does the work of several test cases on one cluster.\n"},
       {"unknown",
        {"undecided"},
        "UNKNOWN (exit 2): the check ran out of time or memory, the run was cut short, or a\n"

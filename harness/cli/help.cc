@@ -17,16 +17,23 @@ struct CommandGuide {
   std::string_view name;
   CommandGroup group;
   std::string_view example;
+  std::string_view usual_options = {};  // what -h shows, each between spaces; empty: all
 };
 
 // In the order of the help.
 constexpr CommandGuide kCommandGuides[] = {
     {"run", CommandGroup::kTest,
-     "assay run --target etcd --nemesis partition,kill --time-limit 60s"},
+     "assay run --target etcd --nemesis partition,kill --time-limit 60s",
+     " --target --workload --nemesis --nodes --time-limit --rate --set --seed --seeds --plan "
+     "--fail-fast --out --json "},
     {"certify", CommandGroup::kTest,
-     "assay certify --target ./mystore/mystore.json --profile release"},
-    {"compare", CommandGroup::kTest, "assay compare raft etcd"},
-    {"check", CommandGroup::kTest, "assay check history.edn --html -o report.html"},
+     "assay certify --target ./mystore/mystore.json --profile release",
+     " --target --profile --plan --set --case --max-time --time-limit --known-failures --state "
+     "--resume --out --json "},
+    {"compare", CommandGroup::kTest, "assay compare raft etcd",
+     " --require --nemesis --repetitions --time-limit --rate --set --out --json "},
+    {"check", CommandGroup::kTest, "assay check history.edn --html -o report.html",
+     " --model --from --consistency-models --key --budget --html --output --json "},
     {"list", CommandGroup::kInspect, "assay list targets etcd"},
     {"explain", CommandGroup::kInspect, "assay explain stale-read"},
     {"report", CommandGroup::kInspect, "assay report latest --markdown -o -"},
@@ -76,8 +83,7 @@ OptionTopic topic_of(const OptionInfo& option) {
                                                                   {"allow-untested", kVerdict},
                                                                   {"jobs", kMachines},
                                                                   {"executor", kMachines},
-                                                                  {"sbatch-option", kMachines},
-                                                                  {"probe", kMachines}};
+                                                                  {"sbatch-option", kMachines}};
   const std::string name = option.flags.front().substr(2);
   if (const RunOption* of_runs = find_run_option(name)) return of_runs->topic;
   for (const auto& [other, topic] : kOthers)
@@ -147,6 +153,36 @@ std::string labelled_paragraph(std::string_view label, std::string_view text, si
 std::string_view example_of(std::string_view command) {
   const auto* guide = std::ranges::find(kCommandGuides, command, &CommandGuide::name);
   return guide == std::end(kCommandGuides) ? "" : guide->example;
+}
+
+std::string short_help(const CommandInfo& program) {
+  constexpr size_t kIndent = 12;
+  constexpr std::string_view kInOrderOfUse[] = {"init",    "try",    "doctor",  "run",
+                                                "certify", "verify", "compare", "explain",
+                                                "shrink",  "rerun",  "check"};
+  std::string text =
+      labelled_paragraph("", program.help, 0) + "\nUsage: assay COMMAND [OPTIONS]\n\n";
+  for (const std::string_view name : kInOrderOfUse) {
+    const auto command = std::ranges::find(program.commands, name, &CommandInfo::name);
+    text += labelled_paragraph("  " + command->name, command->help, kIndent);
+  }
+  return text +
+         "\nExamples:\n  assay certify raft\n  assay init mystore && assay try "
+         "mystore/mystore.json\n  assay compare raft etcd\n\n"
+         "`assay help all` shows every command and the exit codes, and `assay help COMMAND` its "
+         "options.\n";
+}
+
+std::string usual_options_help(CommandInfo command) {
+  const auto* guide = std::ranges::find(kCommandGuides, command.name, &CommandGuide::name);
+  if (guide == std::end(kCommandGuides) || guide->usual_options.empty())
+    return command_help(command);
+  std::erase_if(command.options, [&](const OptionInfo& option) {
+    return !option.flags.empty() &&
+           guide->usual_options.find(" " + option.flags.back() + " ") == std::string_view::npos &&
+           guide->usual_options.find(" " + option.flags.front() + " ") == std::string_view::npos;
+  });
+  return command_help(command) + "--help shows all options.\n";
 }
 
 std::string program_help(const CommandInfo& program) {

@@ -15,6 +15,9 @@ struct OptionSection {
 // A command with many options has them by topic.
 std::vector<OptionSection> option_sections(const CommandInfo& command);
 
+// The commands that most users need, and a command's usual options: one screen each.
+std::string short_help(const CommandInfo& program);
+std::string usual_options_help(CommandInfo command);
 // The commands, in groups.
 std::string program_help(const CommandInfo& program);
 // Usage, options and an example.

@@ -4,6 +4,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/json_text.h"
 #include "checkers/history/option_role.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/models/registry.h"
@@ -11,6 +12,7 @@
 #include "harness/cli/help.h"
 #include "harness/cli/verbs.h"
 #include "harness/suite/experiment/experiment.h"
+#include "harness/suite/planning/profile.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/schedule/sequences.h"
 #include "results/store.h"
@@ -150,6 +152,14 @@ Table experiments() {
   return table;
 }
 
+Table profiles() {
+  Table table{{"profile", "what"}};
+  for (const auto& [file, text] : profile_files())
+    table.push_back({std::string(file.substr(0, file.rfind('.'))),
+                     std::string(parse_json(text, "")->text_or("description", ""))});
+  return table;
+}
+
 Table clauses() {
   Table table{{"clause", "name", "what", "checked by"}};
   for (const GuaranteeInfo& info : all_guarantees()) {
@@ -248,11 +258,12 @@ int list_verb(const ListArgs& args) {
   if (args.what == "workloads") table = workloads();
   if (args.what == "nemeses" || args.what == "faults") table = nemeses();
   if (args.what == "sequences") table = sequences();
-  if (args.what == "roles") table = roles();
+  if (args.what == "roles" || args.what == "tunings") table = roles();
   if (args.what == "checkers") table = checkers();
   if (args.what == "models") table = models();
   if (args.what == "experiments") table = experiments();
-  if (args.what == "clauses") table = clauses();
+  if (args.what == "clauses" || args.what == "guarantees") table = clauses();
+  if (args.what == "profiles") table = profiles();
   if (args.what == "bugs") table = bugs();
   if (args.what == "runs") {
     auto read = runs(args.runs);

@@ -36,18 +36,13 @@ std::string roff_text(std::string_view text) {
 
 std::string roff_options(const CommandInfo& command) {
   std::string text;
-  for (const OptionInfo& option : command.options) {
-    std::vector<std::string> tag;
-    if (!option.flags.empty())
-      tag.push_back(
-          fmt::format("\\fB{}\\fR", roff_text(fmt::format("{}", fmt::join(option.flags, ", ")))));
-    if (!option.value.empty()) tag.push_back(fmt::format("\\fI{}\\fR", roff_text(option.value)));
-    text += fmt::format(".TP\n{}\n{}{}\n", fmt::join(tag, " "), roff_text(option.help),
-                        option.required ? " (required)" : "");
-    if (!option.choices.empty())
-      text += fmt::format(".br\nValues: {}\n",
-                          roff_text(fmt::format("{}", fmt::join(option.choices, ", "))));
+  for (const auto& [title, rows] : option_sections(command)) {
+    text += fmt::format(".PP\n{}:\n", title);
+    for (const auto& [label, help] : rows)
+      text += fmt::format(".TP\n\\fB{}\\fR\n{}\n", roff_text(label), roff_text(help));
   }
+  if (const std::string_view example = example_of(command.name); !example.empty())
+    text += fmt::format(".PP\nExample: \\fB{}\\fR\n", roff_text(example));
   return text;
 }
 
@@ -68,7 +63,13 @@ std::string man_page(const CommandInfo& program, std::string_view version) {
   for (const CommandInfo& command : program.commands)
     page += fmt::format(".SS \"{} {}\"\n{}\n{}", program.name, roff_text(usage_of(command)),
                         roff_text(command.help), roff_options(command));
-  return page + fmt::format(".SH \"EXIT STATUS\"\n{}\n", roff_text(program.exit_status));
+  return page + fmt::format(
+                    ".SH \"EXIT STATUS\"\n{}\n"
+                    ".SH FILES\nEach run and each certificate gets a folder below results/runs or "
+                    "results/certificates.\n"
+                    ".SH \"SEE ALSO\"\n`assay explain` defines the terms. The manual begins at "
+                    "docs/README.md.\n",
+                    roff_text(program.exit_status));
 }
 
 }  // namespace assay

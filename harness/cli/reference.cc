@@ -3,6 +3,7 @@
 #include "checkers/history/claim_info.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
+#include "harness/cli/glossary.h"
 #include "harness/cli/help.h"
 #include "nemesis/nemesis.h"
 #include "results/files.h"
@@ -166,6 +167,15 @@ std::string workloads() {
   return page;
 }
 
+std::string terms() {
+  std::string page = head("Glossary", "`assay explain TERM` says more about each of these terms.");
+  page += "\n| term | also called | meaning |\n|---|---|---|\n";
+  for (const GlossaryEntry& entry : glossary())
+    page += fmt::format("| {} | {} | {} |\n", entry.name, fmt::join(entry.aliases, ", "),
+                        report::markdown_text(entry.first_sentence()));
+  return page;
+}
+
 }  // namespace
 }  // namespace reference
 
@@ -174,6 +184,7 @@ std::map<std::string, std::string> reference_pages(const CommandInfo& program) {
   return {{"commands.md", reference::commands(program)},
           {"members.md", reference::members(schema)},
           {"claims.md", reference::claims(schema)},
+          {"glossary.md", reference::terms()},
           {"faults.md", reference::faults()},
           {"workloads.md", reference::workloads()}};
 }

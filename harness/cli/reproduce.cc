@@ -81,7 +81,7 @@ Value rate_document(const std::string& fingerprint, const FailureTally& rate,
 }
 
 Result<int> reproduce(const RerunArgs& args, Console& console) {
-  const auto run = open_stored_run(args.run);
+  const auto run = open_stored_run(args.run, args.fingerprint);
   if (!run) return run.error();
   auto options = recurrence_options(args, *run, console);
   if (!options) return options.error();

@@ -12,7 +12,7 @@
 namespace assay {
 
 int schema_verb(const std::string& name) {
-  if (name == "target") {  // what a user writes, and the target reads
+  if (name == "target" || name == "description") {  // what a user writes, and the target reads
     std::fputs(pretty_json(*parse_json(exec::description_schema(), "schema")).c_str(), stdout);
     return kExitValid;
   }

@@ -118,7 +118,7 @@ Result<void> add_to_state(const ShrinkArgs& args, const StoredRun& run,
 int shrink_verb(const ShrinkArgs& args) {
   Console console(
       {.json = args.voice.json, .verbosity = args.voice.verbosity, .color = args.voice.color});
-  const auto run = open_stored_run(args.run);
+  const auto run = open_stored_run(args.run, args.fingerprint);
   if (!run) return fail(run.error());
   const auto options = read_shrink_options(args, *run);
   if (!options) return fail(options.error());

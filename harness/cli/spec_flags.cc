@@ -28,6 +28,10 @@ Result<void> take_spec_flags(const GivenFlags& given, TestSpec& spec,
   for (const auto& [name, flag] : given) {
     auto [values, is_on] = flag;
     if (is_on) values = {"true"};
+    if (name == "time-limit")  // as in Jepsen, a bare number is seconds
+      for (std::string& value : values)
+        if (!value.empty() && value.find_first_not_of("0123456789") == std::string::npos)
+          value += "s";
     TestSpec unused;  // a value that is replaced must be right too
     for (const std::string& value : values)
       if (auto set = set_option(unused, name, value); !set) return set;

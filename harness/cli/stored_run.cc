@@ -5,6 +5,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
+#include "harness/cli/verbs.h"
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/shrink/candidates.h"
@@ -28,12 +29,13 @@ Result<StoredRun> chosen_run(const fs::path& path, std::string_view fingerprint,
   return StoredRun{*folder, std::string(fingerprint), rate};
 }
 
-Result<StoredRun> first_failure_in(const fs::path& file) {
+Result<StoredRun> first_failure_in(const fs::path& file, std::string_view wanted) {
   const auto document = read_document(file, "certificate");
   const auto certificate = document ? certificate_from_value(*document, file) : document.error();
   if (!certificate) return certificate.error();
   for (const Value& group : items_in((*document)["failures"])) {  // the new ones come first
     const std::string_view name = group.text_or("fingerprint", "");
+    if (!wanted.empty() && name != wanted) continue;
     const auto is_it = [&](const RunFinding& finding) { return finding.matches(name); };
     for (const CertificateCell& cell : certificate->cells) {
       if (std::ranges::count(items_in(group["runs"]), Value(cell.id)) == 0) continue;
@@ -42,6 +44,7 @@ Result<StoredRun> first_failure_in(const fs::path& file) {
           return chosen_run(file.parent_path() / attempt->run_folder, name, {});
     }
   }
+  if (!wanted.empty()) return first_failure_in(file, "");  // its run may know that name too
   return input_error(fmt::format("{}: expected a failure, found none: name one of its runs",
                                  file.parent_path().string()));
 }
@@ -82,9 +85,13 @@ Result<RunFinding> StoredRun::finding(const std::string& given) const {
                                  assay::fingerprint(*verdict), wanted));
 }
 
-Result<StoredRun> open_stored_run(const std::string& given) {
-  const fs::path path = given;
-  if (is_there(path / "certificate.json")) return first_failure_in(path / "certificate.json");
+Result<StoredRun> open_stored_run(const std::string& given, const std::string& fingerprint) {
+  fs::path path = given;
+  // A bare "latest" is the latest run.
+  if (path.has_parent_path() && !is_there(path))
+    if (const auto suite = suite_folder_of(given)) path = *suite;
+  if (is_there(path / "certificate.json"))
+    return first_failure_in(path / "certificate.json", fingerprint);
   if (is_there(path / "shrunk.json")) return shrunk_run_in(path);
   return chosen_run(path, "", {});
 }

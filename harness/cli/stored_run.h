@@ -23,9 +23,9 @@ struct StoredRun {
   Result<RunFinding> finding(const std::string& given) const;
 };
 
-// A run as for RunFolder::open(). The folder of a certificate stands for its first new failure, and
-// that of `assay shrink` for its result.
-Result<StoredRun> open_stored_run(const std::string& given);
+// A run as for RunFolder::open(). The folder of a certificate stands for its failure with
+// `fingerprint` or else its first new one, and that of `assay shrink` for its result.
+Result<StoredRun> open_stored_run(const std::string& given, const std::string& fingerprint = "");
 
 using SpecChanges = std::vector<std::pair<std::string, std::string>>;  // option of `run`, value
 

@@ -28,6 +28,10 @@ struct Voice {
 // spec. Tells the user so.
 std::optional<Plan> loopback_fallback(TestSpec spec, Console& console);
 
+// The suite that `given` stands for: "latest" or "DIR/latest" for the newest, or a folder that holds
+// only one. Any other path is returned as it is.
+Result<std::string> suite_folder_of(const std::string& given);
+
 struct RunArgs {
   std::string known_failures;  // a file; empty: none
   std::string name;            // of the run folder; empty: target, workload and faults

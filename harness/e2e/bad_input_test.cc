@@ -61,7 +61,7 @@ TEST_F(BadInput, OnTheCommandLine) {
   expect_refused({"certify", "--target", "rift"}, {"rift"});
   expect_refused({"certify", "--shard", "3/2"}, {"--shard", "3/2"});
   expect_refused({"experiment", "lost-updates"}, {"lost-updates", "lost-update"});
-  expect_refused({}, {"expected a command", "--help"});
+  EXPECT_EQ(assay_in_scratch({}).code, 254);
   expect_refused({"run", "--tarpit", "raft"}, {"--tarpit"});
   expect_refused({"run", "--target", "rift"}, {"unknown target \"rift\"", "raft, etcd"});
   expect_refused({"run", "--workload", "registrar"}, {"unknown workload", "register"});

@@ -38,7 +38,7 @@ MASKS = (
     # The version in the footer of a page.
     (r"(<footer>Assay )\d+(?:\.\d+)+", r"\1VERSION"),
     # The name of a new folder, which has the time and may have a random seed.
-    (r"/new/\d{8}T\d{6}Z[\w.-]+", "/new/NAME"),
+    (r"\bnew/\d{8}T\d{6}Z[\w.-]+", "new/NAME"),
     # Where an earlier release wrote its certificate.
     (r"(assay rerun )/tmp/\S+(/runs/)", r"\1/TMP\2"),
 )
@@ -172,6 +172,8 @@ def render_new_certificate(rendering: Rendering, name: str) -> None:
     """Only `certify` prints the long form, so this one also follows changes to the simulation."""
     rendering.run("certify", "--backend", "sim", "--profile", f"{name}/profile.json", "--seed", "1",
                   "--jobs", "1", "--out", "new", "-v", errors=False)
+    varying = r"(?m)(, seed 1, |^build +|^started +).+"
+    rendering.files["terminal.txt"] = re.sub(varying, r"\1...", rendering.files["terminal.txt"])
 
 
 def render_all(assay: Path, scratch: Path) -> dict[str, str]:

@@ -329,6 +329,9 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"targets/adapters/redis/redis_client.cc", {"reset"}},
       {"targets/adapters/redis/redis_connection.cc", {"reset"}},
       {"targets/api/guarded_transactions.cc", {"reset"}},
+      // Words for the reader.
+      {"results/report/certificate_rows.cc", {"partition", "pause", "kill"}},
+      {"harness/cli/glossary.cc", {"crash-point"}},
       // The option --rate.
       {"harness/cli/cli.cc", {"rate"}},
       {"harness/suite/planning/case_fitter.cc", {"rate"}},
@@ -336,7 +339,7 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"harness/suite/compare/plan_comparison.cc", {"rate"}},
       {"results/performance.cc", {"rate"}},
       {"results/schemas.cc", {"rate"}},
-      {"results/report/comparison_html.cc", {"rate"}},
+      {"results/report/comparison_page.cc", {"rate"}},
       // A stall of the driver's host.
       {"checkers/history/vocabulary.cc", {"stall"}},
       {"harness/oracle/flawed_store.cc", {"stall"}},

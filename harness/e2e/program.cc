@@ -37,6 +37,7 @@ std::vector<char*> pointers(const std::vector<std::string>& texts) {
   const int nothing = ::open("/dev/null", O_RDONLY);
   ::dup2(nothing, STDIN_FILENO);
   ::setpgid(0, 0);
+  ::setenv("COLUMNS", "1000", 1);  // so that a phrase is on one line
   if (launch.before_exec) launch.before_exec();
   if (!launch.folder.empty() && ::chdir(launch.folder.c_str()) != 0) ::_exit(120);
   if (launch.user) {

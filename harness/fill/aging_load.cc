@@ -155,7 +155,8 @@ void AgingLoad::read(const FillSource& source, FillKey key) {
              .name = source.view == nullptr ? "" : source.view->name,
              .flaw = found == kForeignVersion ? CopyFlaw::kUnwritten : CopyFlaw::kStale,
              .text = store_.source_name(source) + " returned " + wrong.text,
-             .mismatches = {wrong}});
+             .mismatches = {wrong},
+             .in_list = source.lists});
       }
       ++at;
     }

@@ -76,7 +76,10 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
   bool is_optional(const Pass& pass) const { return lists_first_ && pass.source.lists; }
 
   bool must_read(FillKey key) const {
-    return !lists_first_ || key < kFirstFillKey || !(answered_[0][key] || answered_[1][key]);
+    // A single read tells a wrong list from a lost write.
+    const auto is_wrong = [key](const Pass& pass) { return pass.wrong.contains(key); };
+    return !lists_first_ || key < kFirstFillKey ||
+           (!answered_[0][key] && (!answered_[1][key] || std::ranges::any_of(passes_, is_wrong)));
   }
 
   bool should_ask(const Pass& pass, FillKey key) const {
@@ -178,6 +181,7 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
       if (was_wrong && before->second.found == kForeignVersion) {
         // No later answer makes up for that one.
       } else if (request_.accepts(key, found)) {
+        returned_[key] = true;
         if (pass.wrong.erase(key) > 0) progress_ = changed_ = store_.now();
       } else {
         if (!was_wrong && has_new_keys(pass)) progress_ = store_.now();
@@ -192,7 +196,7 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
   }
 
   CopyCheck wrong_answer(CopyFlaw flaw, const Pass& pass, FillKey key) const {
-    CopyCheck check{.flaw = flaw};
+    CopyCheck check{.flaw = flaw, .in_list = pass.source.lists, .is_returned = returned_[key]};
     const auto add = [&](const Pass& at, FillKey one, const Wrong& wrong) {
       if (check.mismatches.size() == kMismatchesMax) return;
       KeyMismatch& mismatch =
@@ -205,6 +209,8 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
         if (&other != &pass || one != key) add(other, one, wrong);
     check.text = fmt::format("{}; {} wrong there", check.mismatches.front().text,
                              counted(pass.wrong.size(), "key is", "keys are"));
+    if (flaw == CopyFlaw::kLost && check.is_returned)
+      check.text += ", although another request returned that key as it should be";
     if (flaw != CopyFlaw::kStuck) return check;
     check.since = store_.now() - changed_;
     if (check.since < request_.timeout) check.flaw = CopyFlaw::kUndecided;
@@ -227,10 +233,13 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
   }
 
   std::optional<CopyCheck> proven_flaw() const {
-    for (const Pass& pass : passes_)
-      for (const auto& [key, wrong] : pass.wrong) {
-        if (wrong.found == kForeignVersion) return wrong_answer(CopyFlaw::kUnwritten, pass, key);
-        if (is_lost(pass, key)) return wrong_answer(CopyFlaw::kLost, pass, key);
+    for (const bool lists : {false, true})
+      for (const Pass& pass : passes_) {
+        if (pass.source.lists != lists) continue;
+        for (const auto& [key, wrong] : pass.wrong) {
+          if (wrong.found == kForeignVersion) return wrong_answer(CopyFlaw::kUnwritten, pass, key);
+          if (is_lost(pass, key)) return wrong_answer(CopyFlaw::kLost, pass, key);
+        }
       }
     return std::nullopt;
   }
@@ -284,6 +293,7 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
   std::array<std::vector<bool>, 2> answered_;  // by any node: to a read, and to a list
   std::vector<std::vector<bool>> seen_{store_.plan().client_nodes.size(),
                                        std::vector<bool>(store_.ledger().size())};  // by node
+  std::vector<bool> returned_ = std::vector<bool>(store_.ledger().size());  // rightly, by any node
   Nanos progress_ = store_.now(), changed_ = progress_;
   size_t turn_ = 0;
 };

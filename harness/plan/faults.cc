@@ -4,6 +4,7 @@
 
 #include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/unmatched_name.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/episodes.h"
 #include "harness/plan/settings.h"
@@ -35,8 +36,12 @@ Result<void> check_reach(const Topology& topology, const Nemesis& nemesis, int n
 
 Result<PlannedFault> look_up_fault(const Plan& plan, const FaultSpec& fault) {
   const Nemesis* nemesis = find_nemesis(fault.kind, plan.own_faults);
-  if (nemesis == nullptr)
-    return unknown_name("nemesis", fault.kind, "none, " + known_fault_names(plan));
+  if (nemesis == nullptr) {
+    std::vector<std::string> kinds;
+    for (const Nemesis* one : all_nemeses()) kinds.emplace_back(one->kind());
+    return input_error(fmt::format("unknown nemesis \"{}\"{}: expected one of none, {}", fault.kind,
+                                   did_you_mean(fault.kind, kinds), known_fault_names(plan)));
+  }
   for (const std::string& shape : fault.shapes)
     if (auto known = check_shape(plan, *nemesis, shape); !known) return known.error();
   auto settings = fault_settings_of(plan.spec, *nemesis);

@@ -28,7 +28,7 @@ class RoundsTest : public ::testing::Test {
   }
 
   static std::string details(const Certificate& certificate) {
-    return certificate_text(certificate, "");
+    return certificate_text(certificate, {.width = 1000});
   }
 
   TempFolder folder_;

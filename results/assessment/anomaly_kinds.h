@@ -22,10 +22,34 @@ enum AnomalyDamage : uint8_t {
   kExtraEvents = 64,
 };
 
+// What a client suffers. A failure is named after the first one that it shows.
+enum class Harm : uint8_t {
+  kLostWrite,
+  kWrongUpdate,
+  kNoOrder,
+  kDirtyRead,
+  kStaleRead,
+  kList,
+  kIsolation,
+  kWorkload,
+  kMessages,
+  kWatch,
+  kNoQuorum,
+  kTwoLeaders,
+  kNodesDiffer,
+  kView,
+  kRestore,
+  kCrash,
+  kOutage,
+  kAction,
+  kOther,
+};
+
 // How the variant of an anomaly enters its fingerprint.
 enum class VariantSuffix : uint8_t { kNone, kSlash, kCrashName };
 
 struct AnomalyKind {
+  Harm harm = Harm::kOther;
   std::string_view check;    // its path in a verdict
   std::string_view variant;  // empty: any other
   // Users keep fingerprints in files. `released` is the coarser one of earlier releases, which
@@ -37,6 +61,10 @@ struct AnomalyKind {
   unsigned explained_by = kNoDamage;
   unsigned causes = kNoDamage;
   VariantSuffix suffix = VariantSuffix::kNone;
+
+  bool is_of(std::string_view path) const {
+    return check == path || (check.ends_with('/') && path.starts_with(check));
+  }
 };
 
 // The variant of a check that failed for lack of progress and names no variant itself.

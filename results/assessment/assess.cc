@@ -64,6 +64,7 @@ class Concluder {
   Conclusion conclude() {
     using enum Status;
     worsen(kInvalid, "the store violates ", guarantees_that_are(kInvalid));
+    worsen(kInvalid, "", wrong_copies());
     worsen(kInvalid, "a violation outside the claimed guarantees was found in ",
            runs_that_are(kInvalid));
     worsen(kFailed, "the harness failed in ", runs_that_are(kFailed));
@@ -101,6 +102,18 @@ class Concluder {
                                            : fmt::format("{} ({})", info.id, info.name));
     }
     return names;
+  }
+
+  // Views and backups are claims of their own, beside the guarantees.
+  std::vector<std::string> wrong_copies() const {
+    std::set<std::string> titles;
+    for (const RunEvidence& run : runs_)
+      for (const RunFinding& finding : run.findings)
+        if (const Symptom symptom = symptom_of(finding);
+            !run.control_for && finding.status == Status::kInvalid &&
+            (symptom.harm == Harm::kView || symptom.harm == Harm::kRestore))
+          titles.insert(symptom.title());
+    return {titles.begin(), titles.end()};
   }
 
   std::vector<std::string> items_that_are(ItemStatus status) const {
@@ -189,6 +202,7 @@ class Concluder {
     const size_t blocked = runs_that_are(Status::kBlocked).size();
     if (blocked > 0 && conclusion_.verdict != Status::kBlocked)
       reason += fmt::format("; {} blocked", counted(blocked, "test case", "test cases"));
+    const size_t before = reason.size();
     if (!tracer_reservation(runs_).empty())
       reason += "; tracing broke the store, so the suite ran untraced";
     const size_t failures = std::ranges::count_if(runs_, [](const RunEvidence& run) {
@@ -196,7 +210,9 @@ class Concluder {
     });
     if (failures > 0 && conclusion_.verdict != Status::kFailed)
       reason += "; the harness failed in " + counted(failures, "attempt", "attempts");
-    reason += incident_caveats(runs_) + unchecked_caveat(runs_);
+    reason += incident_caveats(runs_);
+    conclusion_.caveats = reason.substr(before);
+    reason += unchecked_caveat(runs_);
     std::vector<std::string> properties;
     for (const FaultEffect fault : untested_faults())
       properties.emplace_back(property_under(fault));
@@ -343,7 +359,8 @@ Assessment assess(const Obligations& obligations, std::span<const RunEvidence> r
       .apart_from_known =
           Concluder(obligations, all_without_excused(runs, known), untestable, inventory)
               .conclude(),
-      .failures = summarize_failures(counted_runs, known)};
+      .failures = summarize_failures(counted_runs, known),
+      .new_failures = group_failures(counted_runs, known)};
   // A new failure's witness comes before that of a known one.
   for (size_t i = 0; i < obligations.guarantees.size(); ++i) {
     GuaranteeResult& row = assessment.actual.guarantees[i];

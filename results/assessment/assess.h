@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "results/assessment/evidence.h"
+#include "results/assessment/failures.h"
 #include "results/assessment/inventory.h"
 #include "results/assessment/obligations.h"
 #include "results/failure_summary.h"
@@ -53,6 +54,7 @@ struct Conclusion {
   Inventory inventory = {};                 // with the statuses that the runs give
   // The reservations of a valid verdict: what the runs left open, and what the rows lack.
   std::vector<std::string> unchecked, untested;
+  std::string caveats = {};  // those in `reason` that are no reservations, each after "; "
 
   std::vector<std::string> reservations() const;
 };
@@ -66,7 +68,8 @@ struct RunExcuse {
 struct Assessment {
   Conclusion actual;
   Conclusion apart_from_known;  // decides the exit code and JUnit
-  FailureSummary failures;
+  FailureSummary failures;      // by fingerprint
+  std::vector<Failure> new_failures;
   std::vector<RunExcuse> excuses;    // in the order of their causes
   std::vector<std::string> skipped;  // test cases; see counted_in_suite()
 };

@@ -49,7 +49,8 @@ Sighting sighting_of(const std::string& check, Status status, const Anomaly& ano
            .check = check,
            .witness = std::move(witness),
            .time = anomaly.end,
-           .variant = anomaly.variant}};
+           .variant = anomaly.variant,
+           .in_list = anomaly.in_list}};
 }
 
 void collect_sightings(const Verdict& node, const std::string& check, std::vector<Sighting>& all) {
@@ -147,7 +148,8 @@ std::vector<RunFinding> findings_of(const Verdict& run) {
     const auto same = std::ranges::find_if(findings, [&](const RunFinding& other) {
       return other.fingerprint == finding.fingerprint && other.released == finding.released &&
              other.consequence == finding.consequence && other.check == finding.check &&
-             other.violates == finding.violates && other.status == finding.status;
+             other.violates == finding.violates && other.status == finding.status &&
+             other.in_list == finding.in_list;
     });
     if (same == findings.end()) {
       findings.push_back(finding);

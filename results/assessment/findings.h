@@ -21,9 +21,10 @@ struct RunFinding {
   GuaranteeSet violates;
   GuaranteeSet suspects;  // as in AnomalyKind
   std::string check;
-  std::string witness;  // one sentence
-  Nanos time = kNever;  // by which it had shown
-  std::string variant;  // of its anomaly; not stored
+  std::string witness;   // one sentence
+  Nanos time = kNever;   // by which it had shown
+  std::string variant;   // of its anomaly; only a consequence stores the part that it names
+  bool in_list = false;  // as in Anomaly
 
   bool is_crash() const { return violates.contains(Guarantee::kNoCrashes); }
   bool matches(std::string_view name) const { return name == fingerprint || name == released; }

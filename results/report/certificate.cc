@@ -1,219 +1,141 @@
-// certificate.html. The first screen has the verdict, one row per guarantee and the failures.
+// A certificate as a document: its first screen, and then all that it rests on.
 #include "results/certificate.h"
 
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
 #include "results/report/certificate_lines.h"
-#include "results/report/comparison_table.h"
-#include "results/report/failure_causes.h"
-#include "results/report/html_elements.h"
-#include "results/report/html_style.h"
+#include "results/report/certificate_screen.h"
 #include "results/report/inventory_lines.h"
 #include "results/report/markup.h"
-#include "results/report/power_loss_notes.h"
+#include "results/report/svg.h"
 
 namespace assay::report::certificate_page {
 namespace {
 
 constexpr std::string_view kPageStyle = R"css(
-a { color: var(--leader); } .absent { --tone: var(--faint); } td .badge.absent { border-style: dashed; border-width: 1px; font-weight: 500; }
-.clauses { font-size: 13px; } .clauses td { padding-top: 3px; padding-bottom: 3px; } td .badge { padding: 0 8px; }
-.clauses td:nth-child(2) { min-width: 21em; font-weight: 600; } .clauses td:nth-child(3) { width: 100%; }
-.clauses tr.absent td:nth-child(2) { font-weight: 400; color: var(--faint); }
-.reserved h1 .valid { --tone: var(--doubt); }
-.reserved h1 .valid::after { content: "with reservations"; font-size: 13px; }
-.tested { margin: 0 0 4px; font-size: 13px; overflow-wrap: anywhere; }
-.notice { margin: 0 0 8px; padding: 6px 10px; border-left: 3px solid var(--doubt); background: var(--panel); overflow-wrap: anywhere; }
-@media (max-width: 700px) { .clauses td:nth-child(2) { min-width: 0; } }
+h1 { align-items: center; font-size: 20px; color: var(--soft); } h1 .badge { padding: 6px 18px; font-size: 22px; color: var(--paper); background: var(--tone); }
+.reserved h1 .valid { --tone: var(--doubt); } .reserved h1 .valid::after { content: "with reservations"; font-size: 13px; }
+.lead { margin: 14px 0 0; font-size: 22px; line-height: 1.3; font-weight: 650; overflow-wrap: anywhere; }
+.absent { --tone: var(--faint); } td .badge { padding: 0 8px; border-width: 1px; font-size: 11px; } td .badge.absent { border-style: dashed; }
+.notice { margin: 0 0 12px; padding: 8px 12px; border-left: 3px solid var(--doubt); background: var(--panel); overflow-wrap: anywhere; }
+.failure { display: grid; grid-template-columns: minmax(0, 5fr) minmax(0, 7fr); gap: 6px 24px; align-items: start; margin: 0 0 16px; padding: 14px 18px;
+  border: 1px solid var(--line); border-left: 4px solid var(--bad); border-radius: 8px; overflow-wrap: anywhere; }
+.failure h2 { grid-column: 1 / -1; margin: 0 0 4px; font-size: 18px; } .failure h2 code { font-size: inherit; }
+.failure section:last-child { grid-column: 1 / -1; } .failure figure { max-height: 340px; overflow: auto; }
+.events { padding: 8px 10px; border-radius: 6px; background: var(--panel); font: 12px/1.5 ui-monospace, "DejaVu Sans Mono", monospace; } .events dd { white-space: pre-wrap; }
+.fault-grid { margin: 6px 0 4px; font-size: 13px; } .fault-grid th { padding: 3px 2px; text-align: center; font-size: 12px; }
+.fault-grid td { padding: 1px 2px; border: 0; vertical-align: middle; white-space: nowrap; }
+.fault-grid td:first-child { width: 100%; padding-right: 12px; font-weight: 600; } .fault-grid td:nth-child(2) { padding-right: 10px; }
+.met { display: block; min-width: 72px; padding: 1px 4px; border-radius: 4px; text-align: center; font-variant-numeric: tabular-nums; }
+.never { color: var(--faint); background: var(--panel); } .broken { color: var(--paper); background: var(--bad); font-weight: 650; }
+.seldom { background: color-mix(in srgb, var(--ok) 15%, var(--paper)); } .often { background: color-mix(in srgb, var(--ok) 38%, var(--paper)); }
+.notes td:last-child { min-width: 22em; overflow-wrap: anywhere; }
+@media (max-width: 960px) { .failure { grid-template-columns: minmax(0, 1fr); padding: 12px; } h1 { font-size: 16px; } .lead { font-size: 18px; } }
+@media (max-width: 640px) { h1 { align-items: flex-start; } .failure figure svg { min-width: 640px; } .met { min-width: 56px; }
+  .fault-grid td:first-child { min-width: 11em; white-space: normal; } .fault-grid th { white-space: normal; } }
 )css";
 
-std::string badge(Status status) {
-  const std::string_view tone = status == Status::kNotClaimed ? "absent"
-                                : status == Status::kNotTested ? "unknown" : to_string(status);
-  return fmt::format(R"(<span class="badge {}">{}</span>)", tone, status_word(status));
+Document guarantees(const Certificate& certificate, const std::vector<CertificateRow>& rows) {
+  Rows results{{"verdict", "guarantee", "evidence"}};
+  for (const CertificateRow& row : rows)
+    results.push_back({status_badge(row.status), row.label, row.note});
+  Rows definitions{
+      {"guarantee", "checked by", "required faults that took effect", "not covered", "definition"}};
+  for (const GuaranteeResult& row : certificate.assessment.actual.guarantees)
+    if (row.status != Status::kNotClaimed)
+      definitions.push_back({row_label(row), fmt::to_string(fmt::join(row.checks, ", ")),
+                             required_faults_text(row),
+                             fmt::to_string(fmt::join(limits_of(certificate, row.guarantee), "; ")),
+                             std::string(info_of(row.guarantee).passage)});
+  Document part;
+  part.table("", results, "notes");
+  part.in(kFiles).table("Definitions", definitions, "notes");
+  part.in(kEverywhere).list("Evidence", evidence_lines(certificate));
+  part.paragraph(confidence_bound(certificate));
+  return part;
 }
 
-std::string run_link(const std::string& name, const std::string& run_folder) {
-  if (run_folder.empty()) return escape(name);
-  // "./" keeps a folder's name from being read as a URL's scheme.
-  return fmt::format(R"(<a href="./{}">{}</a>)", escape(run_report_url(run_folder)), escape(name));
-}
-
-std::string section(const char* title, const std::string& content) {
-  return content.empty() ? "" : "<h2>" + std::string(title) + "</h2>\n" + content + "\n";
-}
-
-std::string folded_table(const std::string& title, const char* style, const std::string& rows) {
-  return element("details", "", element("summary", "", title) + element("table", style, rows));
-}
-
-std::string lines_html(const std::vector<std::string>& lines) {
-  std::string items;
-  for (const std::string& line : lines) items += "<li>" + text_html(line) + "</li>";
-  return items.empty() ? "" : "<ul>" + items + "</ul>";
-}
-
-std::string facts_html(std::initializer_list<std::pair<const char*, std::string>> facts) {
-  std::string list;
-  for (const auto& [name, text] : facts)
-    if (!text.empty()) list += fmt::format("<div><dt>{}</dt><dd>{}</dd></div>", name, text_html(text));
-  return element("dl", "scope", list);
-}
-
-// What the rows do not show: test cases that keep the verdict from being valid, and warnings.
-std::string notices_html(const Certificate& certificate) {
-  constexpr size_t kCasesMax = 3;
-  std::string notices;
-  const auto add = [&](const std::string& html) { notices += element("p", "notice", html) + "\n"; };
-  if (const std::string note = known_failures_note(certificate); !note.empty()) add(text_html(note));
-  for (const std::string& line : warning_lines(certificate, 5)) add(text_html(capitalised(line), 400));
-  size_t cases = 0;
-  for (const CertificateCell& cell : certificate.cells) {
-    const bool shown_elsewhere = !cell.control_for && (is_violation(cell.status()) || cell.evidence.purpose.beyond_claims);
-    if (attempt_passed(cell) || shown_elsewhere || cell.status() == Status::kNotRun || ++cases > kCasesMax) continue;
-    add(fmt::format("{}: {}. {}", run_link(cell.id, cell.run_folder), escape(attempt_verdict(cell)), text_html(attempt_note(cell), 300)));
+Document test_cases(const Certificate& certificate) {
+  Rows cases{{"test case", "verdict", "target", "workload", "nodes", "faults", "ok", "fail", "info",
+              "note"}};
+  Rows controls = cases;
+  std::vector<std::string> unusual, excuses;
+  for (const AttemptRow& row : attempt_rows(certificate.cells)) {
+    const CertificateCell& run = row.cell;
+    (run.control_for ? controls : cases)
+        .push_back({run_link(row.name, run.run_folder),
+                    Span{.text = attempt_verdict(run), .style = "word"}, run.target, run.workload,
+                    run.nodes > 0 ? grouped(run.nodes) : "", run.faults, grouped(run.ok),
+                    grouped(run.fail), grouped(run.info), attempt_note(run)});
+    if (run.status() != Status::kNotRun &&
+        (run.control_for || !attempt_passed(run) || !run.earlier_attempts.empty()))
+      unusual.push_back(attempt_line(row));
   }
-  for (const std::string& line : power_loss_lines(certificate)) add(text_html(capitalised(line), 400));
-  for (const RequirementResult& result : certificate.requirements)
-    if (!result.met()) add(text_html(result.line()));
-  std::vector<std::string> links;
   for (const RunExcuse& one : certificate.assessment.excuses)
-    links.push_back(fmt::format("{} ({})", run_link(one.test_case, one.run_folder), to_string(one.excuse.cause)));
-  if (!links.empty())
-    add(fmt::format("{} set aside: {}", counted(std::ssize(links), "observation was", "observations were"), fmt::join(links, ", ")));
-  return notices;
+    if (one.excuse.cause == ExcuseCause::kRetry) excuses.push_back(excuse_line(one));
+  Document part;
+  part.in(kLong).list("", unusual);
+  part.in(kFiles).table("", cases, "notes");
+  part.table("Negative controls: stores with known flaws, which these checks must detect", controls,
+             "notes");
+  part.in(kEverywhere).list("Retries", excuses);
+  return part;
 }
 
-std::string guarantees_html(const Certificate& certificate) {
-  std::string claimed, others;
-  int64_t not_claimed = 0;
-  for (const GuaranteeResult& row : certificate.assessment.actual.guarantees) {
-    std::string note = text_html(row_note(row), 220);
-    if (row.status >= Status::kUnknown) note = run_link(row.test_case, row.run_folder) + ": " + note;
-    if (const auto expected = certificate.expected.find(row.guarantee); expected != certificate.expected.end())
-      note += fmt::format(" (expected for this design: {})", to_string(expected->second));
-    not_claimed += row.status == Status::kNotClaimed;
-    std::string& rows = row.status == Status::kNotClaimed ? others : claimed;
-    rows += element("tr", row.status == Status::kNotClaimed ? "absent" : "",
-                    cell(badge(row.status)) + cell(escape(row_label(row))) +
-                        element("td", row.status > Status::kNotClaimed ? "" : "reason", note)) + "\n";
+Document scope(const Certificate& certificate) {
+  const Inventory& inventory = certificate.assessment.actual.inventory;
+  Document part;
+  part.list("", scope_lines(certificate));
+  part.list("By kind", tested_lines(inventory));
+  part.list("Not declared, and not tested", other_gap_lines(inventory));
+  part.in(kFiles).list("What declaring more would add", undeclared_lines(inventory));
+  return part;
+}
+
+Document coverage(const Certificate& certificate) {
+  Document part;
+  for (const SpaceLines& space : space_lines(certificate)) {
+    part.paragraph("Covered " + space.summary);
+    Document left;
+    left.list("", space.uncovered);
+    part.group("Not covered", left, kFolded);
   }
-  return element("table", "clauses", claimed) +
-         (others.empty() ? "" : folded_table(counted(not_claimed, "guarantee is", "guarantees are") + " not claimed", "clauses", others));
-}
-
-std::string failures_html(const Certificate& certificate) {
-  constexpr size_t kLinksMax = 4;
-  if (certificate.assessment.failures.empty()) return "";
-  std::string rows = "<tr><th>fingerprint</th><th>status</th><th>runs</th><th>witnesses</th></tr>\n";
-  for (const FailureGroup& group : certificate.assessment.failures) {
-    const auto& [status, entry, runs, covered, proposal] = group;
-    std::vector<std::string> links, notes;
-    for (size_t i = 0; i < std::min(runs.size(), kLinksMax); ++i) links.push_back(run_link(runs[i].name, runs[i].run_folder));
-    if (!runs.empty()) notes.push_back(fmt::format("{}: {}", fmt::join(links, ", "), text_html(runs.front().witness)));
-    if (!entry.reason.empty()) notes.push_back(text_html(entry.reason));
-    if (!entry.expires.empty()) notes.push_back("last day " + escape(entry.expires));
-    if (!covered.empty()) notes.push_back(text_html(coarse_entry_warning(group)));
-    rows += element("tr", "",
-                    cell(text_html(entry.fingerprint)) + cell(failure_status_name(status)) +
-                        number_cell(grouped(std::ssize(runs))) +
-                        element("td", "note",
-                                fmt::to_string(fmt::join(notes, "; ")) +
-                                    lines_html(cause_lines(certificate, entry.fingerprint))));
-    if (!proposal.empty())
-      rows += R"(<tr><td colspan="4" class="note">For --known-failures, if this is one bug: )" + element("code", "", escape("[" + proposal + "]")) + "</td></tr>";
-  }
-  return element("table", "", rows);
-}
-
-std::string definitions_html(const Certificate& certificate) {
-  std::string rows = "<tr><th>guarantee</th><th>checked by</th><th>required faults that took effect</th><th>not covered</th></tr>\n";
-  for (const GuaranteeResult& row : certificate.assessment.actual.guarantees) {
-    if (row.status == Status::kNotClaimed) continue;
-    rows += "<tr>" +
-            element("td", "note", element("strong", "", escape(row_label(row))) + "<br/>" + escape(info_of(row.guarantee).passage)) +
-            cell(element("code", "", escape(fmt::to_string(fmt::join(row.checks, ", "))))) + cell(escape(required_faults_text(row))) +
-            cell(escape(fmt::to_string(fmt::join(limits_of(certificate, row.guarantee), "; ")))) + "</tr>\n";
-  }
-  return element("table", "", rows);
-}
-
-std::string cells_html(const Certificate& certificate) {
-  std::string cases, controls;
-  const std::string head =
-      "<tr><th>test case</th><th>verdict</th><th>target</th><th>workload</th><th>faults</th><th>ok</th><th>fail</th>"
-      "<th>info</th><th>note</th></tr>\n";
-  for (const auto& [title, run] : attempt_rows(certificate.cells)) {
-    std::string& rows = run.control_for ? controls : cases;
-    rows += "<tr>" + cell(run_link(title, run.run_folder)) + element("td", "verdict", escape(attempt_verdict(run))) +
-            cell(escape(run.target)) + cell(escape(run.workload)) + cell(escape(run.faults)) + number_cell(grouped(run.ok)) +
-            number_cell(grouped(run.fail)) + number_cell(grouped(run.info)) +
-            element("td", "note", text_html(attempt_note(run))) + "</tr>\n";
-  }
-  return element("table", "", head + cases) +
-         (controls.empty() ? "" : folded_table("Negative controls: stores with known flaws, which these checks must detect", "", head + controls));
-}
-
-std::string spaces_html(const Certificate& certificate) {
-  std::string html;
-  for (const SpaceLines& space : space_lines(certificate))
-    html += space.uncovered.empty()
-                ? element("p", "", text_html(space.summary))
-                : element("details", "", element("summary", "", text_html(space.summary) + "; not covered:") +
-                                             lines_html(space.uncovered));
   if (!certificate.code_coverage.empty())
-    html += fmt::format(R"(<p><a href="./{}">Code coverage by package, and the functions that never ran</a></p>)", kCodeCoveragePage);
-  return html;
+    part.in(kFiles).paragraph(
+        Span{.text = "Code coverage by package, and the functions that never ran",
+             .link = fmt::format("./{}", kCodeCoveragePage)});
+  part.in(kEverywhere).list("Scenarios", coverage_lines(certificate));
+  return part;
 }
 
-std::string scope_html(const Certificate& certificate) {
-  std::string html;
-  for (const std::string& line : scope_lines(certificate)) html += element("p", "tested", text_html(line));
-  return html;
-}
-
-std::string inventory_html(const Inventory& inventory) {
-  const auto folded = [](const char* title, const std::vector<std::string>& lines) {
-    return lines.empty() ? "" : element("details", "", element("summary", "", title) + lines_html(lines));
-  };
-  return lines_html(tested_lines(inventory)) + folded("What declaring more would add", undeclared_lines(inventory)) +
-         folded("Not declared, and not tested", other_gap_lines(inventory));
-}
-
-std::string body_html(const Certificate& certificate) {
-  std::string body = "<h1>" + badge(certificate.verdict()) + "<span class=\"sentence\">" +
-                     text_html(certificate.assessment.actual.reason) + "</span></h1>\n";
-  body += facts_html({{"target", certificate.target},
-                      {"build", build_text(certificate)},
-                      {"settings", settings_text(certificate.settings)},
-                      {"profile", suite_text(certificate)}});
-  body += scope_html(certificate) + notices_html(certificate) + guarantees_html(certificate);
-  body += section("Failures", failures_html(certificate));
-  std::vector<std::string> excuses;
-  for (const RunExcuse& one : certificate.assessment.excuses) {
-    const std::string controls = controls_sentence(certificate, one.fingerprint);
-    excuses.push_back(capitalised(excuse_line(one)) + (controls.empty() ? "" : "; " + controls));
-  }
-  body += section("Excuses", lines_html(excuses));
-  body += section("Requirements", lines_html(requirement_lines(certificate.requirements)));
-  body += section("Tested", inventory_html(certificate.assessment.actual.inventory));
-  body += section("Test cases", cells_html(certificate));
-  body += section("Evidence", definitions_html(certificate) + lines_html(evidence_lines(certificate)));
-  body += section("Coverage", spaces_html(certificate) + lines_html(coverage_lines(certificate)));
-  body += section("Over the nights", lines_html(night_lines(certificate)));
-  body += section("Resources that kept growing", lines_html(growth_lines(certificate)));
-  body += section("Confidence bound", element("p", "", text_html(confidence_bound(certificate))));
+Document origin(const Certificate& certificate) {
   std::vector<std::string> programs;
   for (const auto& [name, hash] : certificate.binaries) programs.push_back(name + " " + hash);
-  return body + section("Reproduce",
-                        facts_html({{"programs", fmt::to_string(fmt::join(programs, ", "))},
-                                    {"defaults", settings_text(certificate.default_settings)},
-                                    {"contract", certificate.contract},
-                                    {"created by", "Assay " + certificate.assay_version},
-                                    {"host", certificate.host}}) +
-                            "<p>To repeat a run, pass its folder to <code>assay rerun</code>. To recheck the stored "
-                            "histories, pass this folder to <code>assay verify</code>.</p>");
+  Document part;
+  part.facts({{"programs", fmt::to_string(fmt::join(programs, ", "))},
+              {"defaults", settings_text(certificate.default_settings)},
+              {"contract", certificate.contract},
+              {"created by", "Assay " + certificate.assay_version},
+              {"host", certificate.host}});
+  part.paragraph(
+      "To repeat a run, pass its folder to `assay rerun`. To recheck the stored histories, pass "
+      "this folder to `assay verify`.");
+  return part;
+}
+
+Document document_of(const Certificate& certificate) {
+  const std::vector<CertificateRow> rows = certificate_rows(certificate);
+  Document page = certificate_screen(certificate, rows), fingerprints;
+  fingerprints.code("", failures_text(certificate.assessment.failures));
+  page.in(kDetails).facts({{"In full", certificate.assessment.actual.reason}});
+  page.group("Guarantees", guarantees(certificate, rows), kFolded);
+  page.group("Fingerprints and known failures", fingerprints, kFolded);
+  page.group("What was tested", scope(certificate), kFolded);
+  page.group("Test cases", test_cases(certificate), kFolded);
+  page.group("Coverage", coverage(certificate), kFolded);
+  page.in(kFiles).group("Programs and machine", origin(certificate), kFolded);
+  return page;
 }
 
 }  // namespace
@@ -223,13 +145,27 @@ namespace assay {
 
 std::string certificate_html(const Certificate& certificate) {
   using namespace report;
-  const std::string title = fmt::format("{}: {} {}", certificate.simulated ? "Simulated certificate" : "Certificate",
-                                        certificate.target, to_string(certificate.verdict()));
-  return "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"/>"
-         "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>" +
-         element("title", "", text_html(title)) +
-         element("style", "", std::string(html_style()).append(certificate_page::kPageStyle)) + (certificate.assessment.actual.reservations().empty() ? "</head>\n<body>\n" : "</head>\n<body class=\"reserved\">\n") +
-         certificate_page::body_html(certificate) + "</body></html>\n";
+  const std::string title =
+      fmt::format("{}: {} {}", certificate.simulated ? "Simulated certificate" : "Certificate",
+                  certificate.target, to_string(certificate.verdict()));
+  return fmt::format(
+      "{}{}<main{}>\n{}</main>\n{}", page_start(title, certificate_page::kPageStyle),
+      certificate.stories.empty() ? "" : svg_definitions(),
+      certificate.assessment.actual.reservations().empty() ? "" : R"( class="reserved")",
+      to_html(certificate_page::document_of(certificate)), kPageEnd);
+}
+
+std::string certificate_markdown(const Certificate& certificate) {
+  return to_markdown(report::certificate_page::document_of(certificate));
+}
+
+std::string certificate_summary(const Certificate& certificate, const TextOptions& options) {
+  return to_terminal(report::certificate_screen(certificate, report::certificate_rows(certificate)),
+                     report::kShort, options);
+}
+
+std::string certificate_text(const Certificate& certificate, const TextOptions& options) {
+  return to_terminal(report::certificate_page::document_of(certificate), report::kLong, options);
 }
 
 }  // namespace assay

@@ -6,9 +6,9 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/spaces.h"
 #include "checkers/words.h"
+#include "results/report/comparison_table.h"
 #include "results/report/inventory_lines.h"
 #include "results/report/markup.h"
-#include "results/store.h"
 
 namespace assay::report {
 
@@ -156,47 +156,45 @@ std::string build_text(const Certificate& certificate) {
   return fmt::to_string(fmt::join(parts, ", "));
 }
 
-std::string suite_text(const Certificate& certificate) {
+Nanos time_taken(const Certificate& certificate) {
   int64_t took_ms = 0;
   for (const CertificateCell& cell : certificate.cells)
     took_ms = std::max(took_ms, cell.elapsed_ms);
-  return fmt::format("{}{}, seed {}, started {}, took {}", certificate.profile,
-                     certificate.shard.empty() ? "" : ", slice " + certificate.shard,
-                     certificate.seed, time_in_name(certificate.started),
-                     format_duration(milliseconds(took_ms)));
+  return milliseconds(took_ms < 10'000 ? took_ms : (took_ms + 500) / 1000 * 1000);
 }
 
-static std::vector<std::string> detection_lines(const Certificate& certificate) {
-  int64_t planted = 0, detected = 0;
-  std::map<std::string, std::pair<int64_t, std::string>> failed;
+Span run_link(const std::string& name, const std::string& run_folder) {
+  // "./" keeps a folder's name from being read as a URL's scheme.
+  return {.text = name, .link = run_folder.empty() ? "" : "./" + run_report_url(run_folder)};
+}
+
+std::string self_check_text(const Certificate& certificate) {
+  int64_t all = 0, detected = 0;
   for (const auto& [name, cell] : attempt_rows(certificate.cells)) {
-    planted += std::ssize(cell.planted);
+    all += std::ssize(cell.planted);
     for (const auto& [kind, was_detected] : cell.planted) detected += was_detected;
+  }
+  for (const CertificateCell& cell : certificate.cells) {
+    if (!cell.control_for || !(attempt_passed(cell) || is_missed_control(cell))) continue;
+    ++all;
+    detected += attempt_passed(cell);
+  }
+  if (all == 0) return "";
+  return fmt::format("Assay detected {} of {}", detected,
+                     counted(all, "deliberate error", "deliberate errors"));
+}
+
+static std::vector<std::string> failed_action_lines(const Certificate& certificate) {
+  std::map<std::string, std::pair<int64_t, std::string>> failed;
+  for (const auto& [name, cell] : attempt_rows(certificate.cells))
     for (const auto& [action, calls] : cell.evidence.incidents.failed_actions)
       failed[action] = {failed[action].first + calls.first,
                         fmt::format("in {}, {}", name, calls.second)};
-  }
   std::vector<std::string> lines;
-  if (planted > 0)
-    lines.push_back(
-        fmt::format("{} planted in copies of these histories, and {} detected",
-                    counted(planted, "error was", "errors were"),
-                    detected == planted ? "all were" : "only " + counted(detected, "was", "were")));
+  lines.reserve(failed.size());
   for (const auto& [action, calls] : failed)
-    lines.push_back(fmt::format("{} of {} failed; the last {}",
+    lines.push_back(fmt::format("{} of {} failed, which is allowed under faults; the last {}",
                                 counted(calls.first, "call", "calls"), action, calls.second));
-  return lines;
-}
-
-std::vector<std::string> warning_lines(const Certificate& certificate, size_t max) {
-  std::vector<std::string> lines;
-  for (const auto& [label, all] : {std::pair{"warning", &certificate.unmatched_names},
-                                   {"reservation", &certificate.assessment.actual.unchecked}}) {
-    for (size_t i = 0; i < std::min(max, all->size()); ++i)
-      lines.push_back(fmt::format("{}: {}", label, (*all)[i]));
-    if (all->size() > max)
-      lines.push_back(fmt::format("and {} more in summary.md", all->size() - max));
-  }
   return lines;
 }
 
@@ -210,10 +208,11 @@ std::vector<std::string> scope_lines(const Certificate& certificate) {
     if (!cell.control_for && (cell.status() == Status::kValid || is_violation(cell.status())))
       most.merge(cell.extent);
   if (most.age_ms > 0)
-    lines.push_back(fmt::format("clusters were at most {}; {} restored and checked", most.text(),
+    lines.push_back(fmt::format("clusters were at most {}{}", most.text(),
                                 most.restores == 0
-                                    ? "no backup was"
-                                    : counted(most.restores, "backup was", "backups were")));
+                                    ? ""
+                                    : "; " + counted(most.restores, "backup was", "backups were") +
+                                          " restored and checked"));
   std::vector<std::string> losses;
   for (const AttemptRow& row : attempt_rows(certificate.cells))
     if (!row.cell.lost_host.empty())
@@ -225,7 +224,7 @@ std::vector<std::string> scope_lines(const Certificate& certificate) {
     lines.push_back(fmt::format("left out to fit into {} (--max-time allows more): {}",
                                 format_duration(budget.time),
                                 fmt::join(cases_left_out(certificate), ", ")));
-  std::ranges::move(detection_lines(certificate), std::back_inserter(lines));
+  std::ranges::move(failed_action_lines(certificate), std::back_inserter(lines));
   return lines;
 }
 
@@ -269,3 +268,29 @@ std::string known_failures_note(const Certificate& certificate) {
 }
 
 }  // namespace assay::report
+
+namespace assay {
+
+const CertificateCell* first_problem(const Certificate& certificate) {
+  std::set<std::string> with_new_failure;  // run folders
+  for (const FailureGroup& group : certificate.assessment.failures)
+    for (const FailedRun& run : group.runs)
+      if (group.status <= FailureStatus::kExpired) with_new_failure.insert(run.run_folder);
+  const CertificateCell* worst = nullptr;
+  for (const CertificateCell& cell : certificate.cells) {
+    for (const CertificateCell* attempt : cell.attempts()) {
+      const bool is_incomplete = attempt == &cell && !report::attempt_passed(cell) &&
+                                 (cell.control_for || (!is_violation(cell.status()) &&
+                                                       !cell.evidence.purpose.beyond_claims));
+      if (attempt->run_folder.empty() ||
+          !(is_incomplete || with_new_failure.contains(attempt->run_folder)))
+        continue;
+      if (worst == nullptr ||
+          (!attempt->control_for && (worst->control_for || attempt->status() > worst->status())))
+        worst = attempt;
+    }
+  }
+  return worst;
+}
+
+}  // namespace assay

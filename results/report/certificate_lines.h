@@ -34,11 +34,9 @@ struct SpaceLines {
   std::vector<std::string> uncovered;  // users' text
 };
 std::vector<SpaceLines> space_lines(const Certificate& certificate);
-// What every form begins with: what was tested, what was declared and not tested, and the test
-// cases that the budget left out.
+// What was tested, what was declared and not tested, and the test cases that the budget left out.
 std::vector<std::string> scope_lines(const Certificate& certificate);
-// Names that match nothing, and what the runs left unchecked; at most `max` of each.
-std::vector<std::string> warning_lines(const Certificate& certificate, size_t max);
+std::string self_check_text(const Certificate& certificate);  // empty without negative controls
 std::vector<std::string> growth_lines(const Certificate& certificate);
 std::string excuse_line(const RunExcuse& excused);
 std::string settings_text(const std::map<std::string, std::string>& settings);
@@ -47,6 +45,7 @@ std::string known_failures_note(const Certificate& certificate);
 // What the nights with one state file have covered, and which of it is new.
 std::vector<std::string> night_lines(const Certificate& certificate);
 std::string build_text(const Certificate& certificate);  // label, version and hashes
-std::string suite_text(const Certificate& certificate);  // profile, seed, date and duration
+Nanos time_taken(const Certificate& certificate);
+Span run_link(const std::string& name, const std::string& run_folder);
 
 }  // namespace assay::report

@@ -11,7 +11,9 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
-std::string details(const Certificate& certificate) { return certificate_text(certificate, "out"); }
+std::string details(const Certificate& certificate) {
+  return certificate_text(certificate, {.width = 1000});
+}
 
 TEST(CertificateReport, NamesGuaranteesAndPrintsEqualCountsOnce) {
   for (const auto render : {certificate_html, certificate_markdown, details}) {
@@ -40,29 +42,44 @@ TEST(CertificateReport, SumsEachSpaceOverTheTestCasesAndListsWhatIsLeft) {
   EXPECT_EQ(json["spaces"]["crash points"].int_or("b", 0), 2);
   EXPECT_TRUE(validate_form(json, "certificate", json.to_json(), "").ok());
   const Certificate read = *certificate_from_value(json, "");
-  for (const std::string& page : {certificate_html(read), certificate_markdown(read), details(read),
-                                  certificate_summary(read, "out")}) {
+  for (const std::string& page :
+       {certificate_html(read), certificate_markdown(read), details(read)}) {
     EXPECT_THAT(page, HasSubstr("2 of 3 crash points"));
-    EXPECT_LT(page.find("mpossible: action backup"), page.find("Single committed history"));
+    EXPECT_THAT(page, HasSubstr("mpossible: action backup"));
     EXPECT_THAT(page, HasSubstr("counter: memory of n1"));
     EXPECT_THAT(page, Not(HasSubstr("\x1b")));
   }
   EXPECT_EQ(json["unmapped_roles"], Value::array({"small-batches"}));
   EXPECT_THAT(details(read), HasSubstr("tuning small-batches (the target maps no option"));
-  EXPECT_THAT(details(read), HasSubstr("not covered: <i>left"));
+  EXPECT_THAT(details(read), HasSubstr("- <i>left"));
   EXPECT_THAT(certificate_html(read), HasSubstr("<li>&lt;i&gt;left"));
   EXPECT_THAT(certificate_markdown(read),
-              testing::AllOf(HasSubstr("Not covered:"), Not(HasSubstr("<i>"))));
+              testing::AllOf(HasSubstr("Not covered"), Not(HasSubstr("<i>"))));
   EXPECT_EQ(report::WellFormed::problem(certificate_html(read)), "");
 }
 
 TEST(CertificateReport, ThePageLinksAViolationToItsWitnessBeforeAnyHash) {
   const std::string page = certificate_html(sample::certificate());
   EXPECT_EQ(report::WellFormed::problem(page), "");
-  const size_t link = page.find(
-      R"(<a href="./runs/counter%201/report.html">counter</a>: witness of field-ownership)");
-  EXPECT_LT(link, page.find("<h2>"));
-  EXPECT_GT(page.find("sha256:"), page.find("<h2>Test cases"));
+  EXPECT_LT(page.find("<h2>An update was lost"), page.find("<table"));
+  EXPECT_LT(page.find(R"(<a href="./runs/counter%201/report.html">counter</a>)"),
+            page.find("<table"));
+  EXPECT_GT(page.find("sha256:"), page.find("<summary>Test cases"));
+}
+
+TEST(CertificateReport, ARestoreHasARowAndItsFailureIsTheHeadline) {
+  using namespace testing_evidence;
+  Certificate certificate = sample::certificate();
+  certificate.inventory.items = {{{ItemKind::kAction, "backup"}, true},
+                                 {item::restore("backup"), true}};
+  RunEvidence& run = certificate.cells[0].evidence;
+  run = failing(violation("fill/restore", {.variant = "backup/lost"}));
+  run.exercised = {{ItemKind::kAction, "backup"}, item::restore("backup")};
+  assess_certificate(certificate, {});
+  EXPECT_EQ(certificate.assessment.actual.reason, "a backup by `backup` did not restore the data");
+  const std::string page = certificate_markdown(certificate);
+  EXPECT_THAT(page, HasSubstr("| Action backup | VALID | 1 | 1 |"));
+  EXPECT_THAT(page, HasSubstr("| Restore of backup | INVALID | 1 of 1 | 1 of 1 |"));
 }
 
 TEST(CertificateReport, AVacuousPageSaysWhyAboveItsGreenRows) {
@@ -75,16 +92,15 @@ TEST(CertificateReport, AVacuousPageSaysWhyAboveItsGreenRows) {
   assess_certificate(certificate, {});
   const std::string page = certificate_html(certificate);
   EXPECT_THAT(page.substr(0, page.find("<table")),
-              HasSubstr("insufficient coverage in slow (7 ok of 20)"));
+              HasSubstr("Insufficient coverage in slow (7 ok of 20)"));
 }
 
-TEST(CertificateReport, TheSummaryIsShortAndEndsWithTheVerdict) {
-  const std::string text = certificate_summary(sample::certificate(), "out");
-  EXPECT_LE(std::ranges::count(text, '\n'), 20);
-  EXPECT_THAT(
-      text,
-      testing::EndsWith(
-          "report: out/certificate.html\nINVALID: the store violates V4 (no lost updates)\n"));
+TEST(CertificateReport, TheSummaryLeadsWithTheFailureAndNotItsGuarantees) {
+  const std::string text = certificate_summary(sample::certificate(), {});
+  EXPECT_LE(std::ranges::count(text, '\n'), 12);
+  EXPECT_THAT(text, testing::ContainsRegex(
+                        "^INVALID: raft.*\n1 failure, in 1 of 1 run.*\nAn update was lost"));
+  EXPECT_THAT(text, Not(HasSubstr("V4")));
 }
 
 TEST(CertificateReport, JunitKeepsReleasedNamesAndHasTheReasonInTheBody) {
@@ -103,10 +119,8 @@ TEST(CertificateReport, AKnownFailurePassesCiButTheCertificateStaysInvalid) {
   EXPECT_EQ(made.verdict(), Status::kInvalid);
   EXPECT_THAT(certificate_junit(made), HasSubstr(R"(failures="0" errors="0" skipped="3")"));
   EXPECT_THAT(certificate_junit(made), HasSubstr("field-ownership: &lt;ticket&gt;</skipped>"));
-  EXPECT_THAT(certificate_html(made),
-              testing::AllOf(HasSubstr("&lt;ticket&gt;"),
-                             HasSubstr("<td>field-ownership</td><td>known</td>")));
-  for (const auto render : {certificate_junit, certificate_markdown, details})
+  EXPECT_THAT(certificate_html(made), HasSubstr("&lt;ticket&gt;"));
+  for (const auto render : {certificate_junit, certificate_html, certificate_markdown, details})
     EXPECT_THAT(render(made), HasSubstr("known: field-ownership"));
 }
 

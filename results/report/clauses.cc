@@ -53,7 +53,7 @@ std::string clauses_html(const Report& report) {
             cell(what) + cell(why) + "</tr>\n";
   }
   if (rows.empty()) return "";
-  return "<h2>Clauses</h2>\n" + element("table", "clauses", rows);
+  return "<h2>Guarantees</h2>\n" + element("table", "clauses", rows);
 }
 
 }  // namespace assay::report

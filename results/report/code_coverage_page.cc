@@ -3,8 +3,8 @@
 
 #include "checkers/history/formatting.h"
 #include "results/code_coverage.h"
+#include "results/report/document.h"
 #include "results/report/html_elements.h"
-#include "results/report/html_style.h"
 #include "results/report/markup.h"
 
 namespace assay {
@@ -57,15 +57,12 @@ std::string code_coverage_html(const CodeCoverage& coverage) {
   });
   std::string rows;
   for (const auto& [name, count] : packages) rows += package_html(name, count, coverage.at(name));
-  return fmt::format(R"(<!doctype html>
-<html lang="en"><head><meta charset="utf-8"/><meta name="viewport" content="width=device-width, initial-scale=1"/>
-<title>Code coverage</title><style>{}{}</style></head>
-<body><h1>Code coverage: {} ran</h1>
+  return fmt::format(R"({}<h1>Code coverage: {} ran</h1>
 <p>Open a package to see the functions that never ran on any node. They suggest which action, operation or option to describe next.
 A function that is inlined only in some places, or in Go, may have run unseen. Common libraries and generated code are left out. These counts are no part of the verdict.</p>
-{}</body></html>
-)",
-                     report::html_style(), kCoverageStyle, coverage_summary(counts), rows);
+{}{})",
+                     report::page_start("Code coverage", kCoverageStyle), coverage_summary(counts),
+                     rows, report::kPageEnd);
 }
 
 }  // namespace assay

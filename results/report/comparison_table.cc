@@ -70,7 +70,8 @@ ComparisonCell compared_figure_cell(const TargetComparison& comparison,
   }
   const MetricUnit unit = metric_info(figure.id.metric).unit;
   const Spread spread = spread_of(samples);
-  ComparisonCell cell{measurement_text(spread.median, unit)};
+  ComparisonCell cell{
+      measurement_text(typical_of(samples, metric_info(figure.id.metric).resolution), unit)};
   if (spread.min.value != spread.max.value)
     cell.spread = fmt::format("({} to {})", measurement_text(spread.min, unit),
                               measurement_text(spread.max, unit));
@@ -252,20 +253,23 @@ std::string comparison_summary_key(const TargetComparison& comparison) {
     if (target.header()["timing"].int_or("election_timeout_min", 0) > 0)
       timeouts.insert(election_timeout_text(target));
   return fmt::format(
-      "Medians, and ratios to {} [99% confidence]. Refused requests count as errors and have no "
-      "latency.{}",
+      "Geometric means, and ratios to {} [99% confidence]. Refused requests count as errors and "
+      "have no "
+      "latency. p99@faults is the latency under faults, and write-gap@leader the longest time "
+      "without a write while the leader is hit.{}",
       printable(comparison.targets.front().name),
-      timeouts.size() > 1 ? "\nWrite gaps follow the election timeouts, which differ: --roles "
+      timeouts.size() > 1 ? " Write gaps follow the election timeouts, which differ: --roles "
                             "slow-elections asks every store for 1 s."
                           : "");
 }
 
 std::string comparison_key(const TargetComparison& comparison) {
   return fmt::format(
-      "Figures are medians (smallest to largest sample), compared with {}. Latency without @ is "
-      "that of a healthy cluster.\n"
+      "Figures are geometric means (smallest to largest sample), compared with {}. Latency without "
+      "@ is "
+      "that of a healthy cluster. "
       ">= marks a write gap that lasted until the heal, or lost writes on which the nodes "
-      "disagree.\n"
+      "disagree. "
       "<= marks a write gap that may include the clients' timeout. Verdicts cover these runs only.",
       printable(comparison.targets.front().name));
 }

@@ -148,30 +148,20 @@ void read_crash_logs(const std::string& folder, const History& history, RunInfo&
   }
 }
 
-std::string crashes_text(const std::vector<NodeCrash>& crashes, const RunInfo& info) {
-  std::string out;
+Document crashes_document(const std::vector<NodeCrash>& crashes, const RunInfo& info) {
+  Document all;
   for (const NodeCrash& crash : crashes) {
-    out += fmt::format("  {}\n", printable(crash.title));
-    for (const std::string& fault : crash.faults) out += fmt::format("    {}\n", printable(fault));
-    if (std::ranges::count(info.crash_logs, crash.node, &NodeLog::node) == 0) continue;
-    out += fmt::format("    last lines in {}/{}:\n{}", printable(info.folder),
-                       printable(log_file_of(crash.node)), last_log_lines(crash, info));
+    all.paragraph(crash.title);
+    all.list("", crash.faults);
+    if (std::ranges::count(info.crash_logs, crash.node, &NodeLog::node) > 0)
+      all.code(fmt::format("last lines in {}/{}:", info.folder, log_file_of(crash.node)),
+               last_log_lines(crash, info));
   }
-  return out;
-}
-
-std::string crashes_markdown(const std::vector<NodeCrash>& crashes, const RunInfo& info) {
-  std::string out;
-  for (const NodeCrash& crash : crashes) {
-    out += fmt::format("\n### {}\n\n", markdown_text(crash.title));
-    for (const std::string& fault : crash.faults)
-      out += fmt::format("- {}\n", markdown_text(fault));
-    out += fmt::format("\nLast log lines:\n\n{}", markdown_block(last_log_lines(crash, info)));
-  }
-  std::string links;
+  Line links;
   for (const NodeLog& log : info.crash_logs)
-    links += fmt::format(" [{}]({})", markdown_text(log.node), log_url(log, info));
-  return links.empty() ? out : fmt::format("{}\nFull logs:{}\n", out, links);
+    links += Line(" ") + Span{.text = log.node, .link = log_url(log, info)};
+  if (!links.spans.empty()) all.in(kMarkdown).paragraph("Full logs:" + links);
+  return all;
 }
 
 std::string crashes_html(const std::vector<NodeCrash>& crashes, const RunInfo& info) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "checkers/history/history.h"
+#include "results/report/document.h"
 #include "results/run_info.h"
 
 namespace assay::report {
@@ -28,8 +29,7 @@ bool is_crash_message(const std::string& line);
 void read_crash_logs(const std::string& folder, const History& history, RunInfo& info);
 
 // Empty without crashes.
-std::string crashes_text(const std::vector<NodeCrash>& crashes, const RunInfo& info);
-std::string crashes_markdown(const std::vector<NodeCrash>& crashes, const RunInfo& info);
+Document crashes_document(const std::vector<NodeCrash>& crashes, const RunInfo& info);
 std::string crashes_html(const std::vector<NodeCrash>& crashes, const RunInfo& info);
 
 }  // namespace assay::report

@@ -62,35 +62,15 @@ std::string controls_sentence(const Certificate& certificate, const std::string&
   }
   std::vector<std::string> parts, clauses;
   parts.reserve(counts.size());
-  for (const auto& [control, count] : counts) parts.push_back(control_text(control, count));
+  // A few runs that missed it do not outweigh one that showed it.
+  for (const auto& [control, count] : counts)
+    if (faultless == nullptr || control != Control::kNoFaults || count.same > 0)
+      parts.push_back(control_text(control, count));
   if (faultless != nullptr)
     clauses.push_back(fmt::format("it needs no fault (see {}{})", faultless->id,
                                   had_faults(*faultless) ? ", before its first fault" : ""));
   if (!parts.empty()) clauses.push_back("it showed again in " + listed(parts));
   return fmt::to_string(fmt::join(clauses, "; "));
-}
-
-std::vector<std::string> cause_lines(const Certificate& certificate,
-                                     const std::string& fingerprint) {
-  std::vector<std::string> lines;
-  if (std::string sentence = controls_sentence(certificate, fingerprint); !sentence.empty())
-    lines.push_back(std::move(sentence));
-  if (certificate.unusual_log_lines.contains(fingerprint))
-    for (const std::string& line : certificate.unusual_log_lines.at(fingerprint))
-      lines.push_back("logged in no valid run: " + line);
-  return lines;
-}
-
-std::vector<std::string> cause_lines(const Certificate& certificate) {
-  std::set<std::string> names;
-  for (const FailureGroup& group : certificate.assessment.failures)
-    names.insert(group.entry.fingerprint);
-  for (const RunExcuse& warning : certificate.assessment.excuses) names.insert(warning.fingerprint);
-  std::vector<std::string> lines;
-  for (const std::string& name : names)
-    for (const std::string& line : cause_lines(certificate, name))
-      lines.push_back(fmt::format("{}: {}", name, line));
-  return lines;
 }
 
 }  // namespace assay::report

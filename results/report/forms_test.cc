@@ -74,7 +74,7 @@ TEST(TextReport, TellsAWitnessInWordsWithItsOperations) {
   EXPECT_THAT(text, HasSubstr("p1003 on n2  k7  read → 4  ok"));
   EXPECT_THAT(text, HasSubstr("independent of your error mapping"));
   EXPECT_THAT(text, Not(HasSubstr("exposure (what this run could detect)")));
-  EXPECT_THAT(text, HasSubstr("rerun         assay rerun results/runs/"));
+  EXPECT_THAT(text, HasSubstr("to run it again\n    assay rerun results/runs/"));
 }
 
 TEST(TextReport, AValidOneSaysWhatItCouldHaveCaughtAndWhatNot) {
@@ -96,7 +96,7 @@ TEST(Forms, WhatIsNotClaimedStandsBesideWhatWasNotTested) {
   run.info.not_claimed = {"guarded writes are not claimed"};
   EXPECT_THAT(text_of(run), HasSubstr("not claimed\n    - linearizable reads are not claimed\n"
                                       "    - guarded writes are not claimed\n  not tested\n"));
-  EXPECT_THAT(markdown_of(run), HasSubstr("**What is not claimed**"));
+  EXPECT_THAT(markdown_of(run), HasSubstr("**not claimed**"));
   EXPECT_THAT(html_report(Report(run.history, run.verdict, run.info)),
               HasSubstr("What is not claimed"));
 }
@@ -235,19 +235,19 @@ TEST(JunitReport, HostileTextStaysText) {
 TEST(MarkdownReport, HasVerdictScopeWitnessAndCheckers) {
   const std::string text = markdown_of(sample::invalid({}));
   EXPECT_THAT(text, StartsWith("## INVALID: Stale read of k7. "));
-  EXPECT_THAT(text, HasSubstr("| target | raft (assay-raft 4f1c9f0be1d2) |"));
-  EXPECT_THAT(text, HasSubstr("### Witness: linearizable/k7"));
-  EXPECT_THAT(text, HasSubstr("| p1001 | n3 | k7 | cas 4 → 5 | ok |"));
-  EXPECT_THAT(text, HasSubstr("| linearizable/k7 | invalid | stale read of k7 |"));
+  EXPECT_THAT(text, HasSubstr("- target: raft (assay-raft 4f1c9f0be1d2)"));
+  EXPECT_THAT(text, HasSubstr("**witness (linearizable/k7)**"));
+  EXPECT_THAT(text, HasSubstr("p1001 on n3  k7  cas 4 → 5  ok"));
+  EXPECT_THAT(text, HasSubstr("- linearizable/k7: invalid, stale read of k7"));
   EXPECT_THAT(text, HasSubstr("```\nassay rerun results/runs/"));
-  EXPECT_THAT(markdown_of(sample::valid()), HasSubstr("**What was not tested**"));
+  EXPECT_THAT(markdown_of(sample::valid()), HasSubstr("**not tested**"));
   EXPECT_THAT(markdown_of(sample::vacuous()), HasSubstr("- more operations: `--rate 1000`\n"));
 }
 
-TEST(MarkdownReport, HostileTextDoesNotBreakTheTable) {
+TEST(MarkdownReport, HostileTextStaysText) {
   SampleRun run = sample::invalid({});
   run.verdict.children[0].reason = "a | b\n<img src=x> `c` [d](e)";
-  EXPECT_THAT(markdown_of(run), HasSubstr("a \\| b \\<img src=x\\> \\`c\\` \\[d\\](e) |"));
+  EXPECT_THAT(markdown_of(run), HasSubstr("a \\| b \\<img src=x\\> `c` \\[d\\](e)\n"));
 }
 
 TEST(MarkdownReport, GithubIsToldOfEverythingThatIsNotGood) {
@@ -275,7 +275,7 @@ TEST(Headline, AnAnomalyIsNotHiddenByAFailureOfTheHarness) {
   EXPECT_THAT(text_of(run), HasSubstr("The harness also failed: disk full."));
   SampleRun interrupted = sample::valid();
   interrupted.info.interrupted = true;
-  EXPECT_THAT(text_of(interrupted),
+  EXPECT_THAT(text_of(interrupted, {.width = 200}),
               StartsWith("INTERRUPTED: Stopped by a signal; verdict on the partial "
                          "history: valid, every operation"));
 }

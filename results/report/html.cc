@@ -1,10 +1,10 @@
 #include "results/report/html.h"
 
+#include "results/report/document.h"
 #include "results/report/drawings.h"
 #include "results/report/history_browser.h"
 #include "results/report/html_elements.h"
 #include "results/report/html_sections.h"
-#include "results/report/html_style.h"
 #include "results/report/svg.h"
 #include "results/report/usage_plots.h"
 
@@ -56,7 +56,7 @@ std::string page_title(const Report& report) {
   for (const std::string& part : {header.target, header.workload, report.info.faults}) {
     if (!part.empty()) out += " " + part;
   }
-  return text_html(out, 120);
+  return out;
 }
 
 // Sections each have their own bound, but not all of them reach it at once in practice: one that
@@ -91,14 +91,14 @@ std::string html_report(const Report& report) {
   const Timeline timeline = report::timeline_of(report.history, report.digest, kColumns);
   const bool invalid = report.headline.outcome == Outcome::kInvalid;
   Page page;
-  page.add(
-      "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\"/>\n"
-      "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>\n" +
-      element("title", "", page_title(report)) + "\n" + element("style", "", report::html_style()) +
-      "\n</head>\n<body>\n" + report::svg_definitions());
+  page.add(report::page_start(page_title(report)) + report::svg_definitions());
   page.add(report::headline_html(report));
-  page.add(report::first_screen_html(report, timeline));
-  page.add(report::usage_plots_html(report.history, kPlotWidth));
+  const std::string usage = report::usage_plots_html(report.history, kPlotWidth);
+  const std::string first = report::first_screen_html(report, timeline);
+  // Only these plots cover all segments of a soak, so they come first unless something went wrong.
+  const bool is_soak = report.verdict.find("soak") != nullptr;
+  const std::string last_segment = is_soak ? "<h2>The last segment</h2>\n" + first : first;
+  page.add(is_soak && report.headline.outcome == Outcome::kValid ? usage + last_segment : last_segment + usage);
   if (const std::string diagram = report::space_time_diagram(report); !diagram.empty())
     page.add("<h2>Space-time diagram</h2>\n" + figure("Messages, terms and crashes", diagram, "plot"));
   const std::string rest[] = {report::clauses_html(report),          report::tree_html(report),
@@ -109,7 +109,7 @@ std::string html_report(const Report& report) {
   page.add(report::history_browser_html(report, std::min(room, kBrowserBytesMax)));
   for (const std::string& section : rest) page.add(section);
   page.add(footer_html(report));
-  return page.finish("</body>\n</html>\n");
+  return page.finish(report::kPageEnd);
 }
 
 }  // namespace assay

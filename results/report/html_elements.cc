@@ -19,8 +19,8 @@ std::string element(std::string_view name, std::string_view cls, std::string_vie
 
 std::string text_html(std::string_view raw, size_t max) { return escape(shortened(raw, max)); }
 
-std::string code_html(std::string_view raw) {
-  const std::string source = shortened(raw, kTextMax);
+std::string code_html(std::string_view raw, size_t max) {
+  const std::string source = shortened(raw, max);
   std::string out;
   size_t at = 0;
   for (size_t open; (open = source.find('`', at)) != std::string::npos;) {

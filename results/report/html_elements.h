@@ -18,7 +18,7 @@ std::string element(std::string_view name, std::string_view cls, std::string_vie
 
 std::string text_html(std::string_view raw, size_t max = kTextMax);
 // Text in which what stands in `backquotes` becomes code.
-std::string code_html(std::string_view raw);
+std::string code_html(std::string_view raw, size_t max = kTextMax);
 
 // Of texts; beyond a dozen it says how many more there are.
 std::string list_html(const std::vector<std::string>& lines);

@@ -5,6 +5,7 @@
 #include "results/report/html_elements.h"
 #include "results/report/html_sections.h"
 #include "results/report/markup.h"
+#include "results/report/run_facts.h"
 #include "results/report/witness_context.h"
 
 namespace assay::report {
@@ -196,7 +197,10 @@ std::string headline_html(const Report& report) {
   };
   if (const std::string names = fingerprint(report.verdict); !names.empty())
     put("fingerprint", element("code", "", text_html(names, 400)));
-  for (const auto& [name, value] : report.scope) put(name, text_html(value, 400));
+  auto scope = report.scope;
+  const bool is_soak = std::ranges::stable_partition(scope, [](const auto& row) { return row.first == kSoakRow; }).begin() != scope.begin();
+  for (const auto& [name, value] : scope)
+    put(is_soak && (name == "faults" || name == "operations") ? name + " of the last segment" : name, text_html(value, 400));
   return out + "</dl></header>\n";
 }
 

@@ -42,6 +42,10 @@ p { margin: 0 0 8px; }
 .scope { display: flex; flex-wrap: wrap; gap: 3px 18px; margin: 12px 0 14px; padding: 0 0 12px; border-bottom: 1px solid var(--line);
   font-size: 12.5px; }
 .scope div { display: flex; gap: 6px; } .scope dt { color: var(--faint); } .scope dd { margin: 0; overflow-wrap: anywhere; }
+a { color: var(--leader); } pre { margin: 0 0 10px; overflow-x: auto; } ul { margin: 0 0 10px; overflow-wrap: anywhere; } ul + h3, table + h3, p + h3 { margin-top: 14px; }
+.facts { display: grid; grid-template-columns: max-content minmax(0, 1fr); gap: 2px 14px; margin: 0 0 10px; font-size: 13px; }
+.facts div { display: contents; } .facts dt { color: var(--soft); } .facts dd { margin: 0; overflow-wrap: anywhere; }
+.folded { padding: 8px 0; border-top: 1px solid var(--line); } .folded summary { cursor: pointer; font-weight: 650; } .folded[open] summary { margin: 0 0 8px; }
 .expectation { margin: 10px 0 0; font-weight: 600; }
 .first { display: grid; grid-template-columns: minmax(0, 1fr) 344px; gap: 24px; align-items: start; }
 figure { margin: 0; overflow-x: auto; } figure svg { display: block; width: 100%; height: auto; }
@@ -149,7 +153,7 @@ path.s-ok, path.s-fail, path.s-info, .raster { shape-rendering: crispEdges; }
 .curve { fill: none; stroke: var(--hue); stroke-width: 2; } .swatch { fill: var(--hue); }
 .t0 { --hue: var(--leader); } .t1 { --hue: var(--info); } .t2 { --hue: var(--ok); } .t3 { --hue: var(--partition); } .t4 { --hue: var(--down); }
 .curve.t1 { stroke-dasharray: 7 2; } .curve.t3 { stroke-dasharray: 2 2; }
-.figures td { min-width: 14em; max-width: 26em; } .word.ratio { display: inline; white-space: normal; } .better { --tone: var(--good); } .worse { --tone: var(--bad); }
+.figures { margin-top: 12px; } .figures td + td { min-width: 14em; max-width: 26em; } .figures td:first-child { font-weight: 600; color: var(--soft); } .word.ratio { display: inline; white-space: normal; } .better { --tone: var(--good); } .worse { --tone: var(--bad); }
 .pair { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(520px, 100%), 1fr)); gap: 16px 24px; }
 .pair figure svg { min-width: 520px; }
 
@@ -164,7 +168,7 @@ path.s-ok, path.s-fail, path.s-info, .raster { shape-rendering: crispEdges; }
   .clauses th { display: none; } .clauses tbody, .clauses tr, .clauses td { display: block; }
   .clauses tr { padding: 6px 0; border-bottom: 1px solid var(--line); } .clauses td { padding: 1px 0; border: 0; }
   .operations td { white-space: nowrap; }
-  .figures th { white-space: normal; } .figures td { min-width: 7.5em; }
+  .figures th { white-space: normal; } .figures td + td { min-width: 7.5em; }
 }
 @media print {
   td { overflow-wrap: anywhere; } .clauses td:first-child { white-space: nowrap; }

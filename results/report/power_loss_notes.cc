@@ -43,7 +43,7 @@ std::vector<std::string> power_loss_lines(const Certificate& certificate) {
     const auto& files = cell.evidence.power_losses.outside;
     outside.insert(files.begin(), files.end());
   }
-  if (!outside.empty()) lines.push_back("warning: " + outside_files_text(outside));
+  if (!outside.empty()) lines.push_back(outside_files_text(outside));
   return lines;
 }
 

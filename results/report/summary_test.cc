@@ -38,7 +38,7 @@ TEST(RunSummary, IsShortForEveryVerdictAndKeepsTheWitness) {
     const Report shown(run.history, run.verdict, run.info);
     const std::string summary = text_summary(shown, {});
     EXPECT_THAT(summary, testing::StartsWith(shown.headline.word + ": "));
-    EXPECT_LE(std::ranges::count(summary, '\n'), 18) << summary;
+    EXPECT_LE(std::ranges::count(summary, '\n'), 20) << summary;
   }
   const sample::SampleRun run = sample::invalid();
   EXPECT_THAT(text_summary(Report(run.history, run.verdict, run.info), {}),

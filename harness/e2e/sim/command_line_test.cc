@@ -17,8 +17,11 @@ TEST_F(FirstCommands, AMistakeIsOneLineThatShowsTheWayOut) {
   const std::pair<const char*, const char*> mistakes[] = {
       {"", "see `assay --help`"},
       {"help rnu", R"(unknown command "rnu")"},
-      {"run etcd", "use --target etcd"},
-      {"certify raft", "use --target raft"},
+      {"certfy", R"(did you mean "certify"?)"},
+      {"certify rafts", R"(did you mean "raft"?)"},
+      {"run raft --nemesis partitions", R"(did you mean "partition"?)"},
+      {"certify --nemesis kill", "from the profile"},
+      {"compare memory raft --require throughput>0.9", "a ratio that ends in x"},
       {"list faults raft", "expected no further argument"},
       {"verify latest", "results/certificates: expected a certificate"},
       {"run --target empty.json", "found an empty file"},
@@ -30,6 +33,14 @@ TEST_F(FirstCommands, AMistakeIsOneLineThatShowsTheWayOut) {
     EXPECT_THAT(ended.err, testing::AllOf(HasSubstr(said), testing::MatchesRegex("[^\n]*\n")))
         << typed;
   }
+}
+
+TEST_F(FirstCommands, TheStoreMayBeAnArgumentAndATimeLimitANumber) {
+  const Value spec = command("run memory --time-limit 60 --plan --json").json();
+  EXPECT_EQ(spec.text_or("target", ""), "memory");
+  EXPECT_EQ(spec["time_limit"], command("run --time-limit 1m --plan --json").json()["time_limit"]);
+  EXPECT_EQ(command("certify memory --seed 1 --plan").out,
+            command("certify --target memory --seed 1 --plan").out);
 }
 
 TEST_F(FirstCommands, APlanShowsTheRunAndStartsNothing) {

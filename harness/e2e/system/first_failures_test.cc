@@ -101,7 +101,7 @@ TEST_F(FirstFailures, AServerThatExitsGivesItsCodeAndLastLines) {
 TEST_F(FirstFailures, ASuiteStopsAtTheFirstCaseThatCannotStart) {
   replace("store.py", "leader = ", "sys.exit('no licence')\nleader = ");
   EXPECT_THAT(failure_of({"certify", "--target=s.json", "--jobs=1"}),
-              ContainsRegex("the store cannot start: .*no licence.*next: assay try s.json"));
+              ContainsRegex("the store cannot start: .*no licence.*Next: assay try s.json"));
   const std::string certificate =
       text_of_file(std::filesystem::directory_iterator(folder_ + "/results/certificates")->path() /
                    "certificate.json");

@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/history_io.h"
 #include "checkers/history/json_text.h"
 #include "checkers/words.h"
 #include "harness/plan/describe.h"
@@ -20,8 +21,8 @@
 #include "harness/suite/rounds.h"
 #include "results/files.h"
 #include "results/report/certificate_lines.h"
-#include "results/report/headline.h"
 #include "results/report/markup.h"
+#include "results/report/report.h"
 #include "results/store.h"
 #include "results/unusual_lines.h"
 #include "targets/api/target.h"
@@ -37,19 +38,6 @@ ExitCode failed(const Error& error, Console& console) {
   return exit_code(error);
 }
 
-// The whole witness of the failure that a user should look at first; empty if there is none.
-std::string first_finding(const Certificate& certificate, const std::string& folder) {
-  const CertificateCell* problem = first_problem(certificate);
-  if (problem == nullptr || problem->control_for || !is_violation(problem->status())) return "";
-  const std::string run_folder = folder + "/" + problem->run_folder;
-  const auto verdict = stored_verdict(run_folder);
-  if (!verdict) return "";
-  const report::Headline headline = report::headline_of(*verdict, {});
-  std::string text = report::printable(fmt::format("{} in {}: {}", headline.word, problem->id, headline.sentence)) + "\n";
-  for (const std::string& line : headline.lines) text += "  " + report::printable(line) + "\n";
-  return text + "  " + report::printable(run_folder) + "/report.html\n";
-}
-
 std::string resume_command(const std::string& folder, std::vector<std::string> arguments = {}) {
   arguments.insert(arguments.begin(), {"assay", "certify", "--resume", folder});
   return shell_line(arguments);
@@ -63,21 +51,31 @@ std::string try_command(const CertifyRequest& request) {
   return shell_line(words);
 }
 
-void print_certificate(const Certificate& certificate, const std::string& folder, const std::string& resume, Console& console) {
+// Shorter, if it lies below the working directory.
+std::string shown_path(const std::string& path) {
+  std::error_code ignored;
+  const std::string relative = fs::path(path).lexically_relative(fs::current_path(ignored));
+  return relative.empty() || relative.starts_with('.') || relative.starts_with('-') ? path : relative;
+}
+
+void print_certificate(const Certificate& certificate, const std::string& path, const std::string& resume, Console& console) {
   // The exit code follows this note, and not the verdict.
   const std::string note = report::printable(report::known_failures_note(certificate));
   if (console.brief())
     return console.say(report::printable(fmt::format("{}: {} ({})", report::status_word(certificate.verdict()),
-                                                     certificate.assessment.actual.reason, folder)) +
+                                                     certificate.assessment.actual.reason, path)) +
                        (note.empty() ? "" : ". " + note));
+  const std::string folder = shown_path(path);
   std::string next = "assay verify " + shell_word(folder);
   if (std::ranges::count(certificate.cells, Status::kNotRun, &CertificateCell::status) > 0)
     next = resume;
   if (const CertificateCell* problem = first_problem(certificate))
     next = is_violation(problem->status()) && !problem->control_for ? "assay shrink " + shell_word(folder)
                                                                     : "assay rerun " + shell_word(folder + "/" + problem->run_folder);
-  next = "next: " + report::printable(next) + (note.empty() ? "" : "\n" + note);
-  console.say(certificate_summary(certificate, folder) + next, certificate_text(certificate, folder) + next);
+  const std::string end = fmt::format("\nReport: {}/certificate.html\nNext: {}{}", report::printable(folder),
+                                      report::printable(next), note.empty() ? "" : "\n" + note);
+  const TextOptions screen = console.text_options();
+  console.say(certificate_summary(certificate, screen) + end, certificate_text(certificate, screen) + end);
 }
 
 // The state only steers, so failing to store it changes no exit code.
@@ -128,21 +126,31 @@ Result<RoundsResult> run_with_or_without_tracing(CertifyRequest& request,
   }
 }
 
-void find_unusual_log_lines(const std::string& folder, Certificate& certificate) {
+// A run that cannot be read leaves its failure with the witness of the record.
+report::FailureStory story_in(const std::string& run_folder, const Failure& failure) {
+  const auto history = read_history(history_path_in(run_folder));
+  const auto run = stored_verdict(run_folder);
+  if (!history || !run) return {};
+  // Without the other checkers, an outage can lead although the run is invalid.
+  Verdict part{.name = run->name};
+  for (const Verdict& checker : run->children)
+    if (failure.example.check.substr(0, failure.example.check.find('/')) == checker.name) part.add(checker);
+  const Verdict verdict = led_by(part.children.empty() ? *run : part, failure.example);
+  RunInfo info;
+  report::read_crash_logs(run_folder, *history, info);
+  const Report report(*history, verdict, info);
+  report::FailureStory story = report::story_of(report, failure);
+  story.picture = report::failure_picture(report);
+  if (!failure.example.is_crash())
+    report::add_rows(story.facts, "unusual line", lines_in_no_valid_run(run_folder, {}, failure.example.time), 1);
+  return story;
+}
+
+void tell_failures(const std::string& folder, Certificate& certificate) {
   constexpr size_t kFailuresMax = 8;
-  for (const FailureGroup& group : certificate.assessment.failures) {
-    if (group.status > FailureStatus::kExpired || group.runs.empty() ||
-        certificate.unusual_log_lines.size() == kFailuresMax)
-      continue;
-    const auto cell =
-        std::ranges::find(certificate.cells, group.runs.front().name, &CertificateCell::id);
-    const auto finding = std::ranges::find(cell->evidence.findings, group.entry.fingerprint,
-                                           &RunFinding::fingerprint);
-    if (finding != cell->evidence.findings.end() && !finding->is_crash() &&
-        !cell->run_folder.empty())
-      certificate.unusual_log_lines[finding->fingerprint] =
-          lines_in_no_valid_run(folder + "/" + cell->run_folder, {}, finding->time);
-  }
+  for (const Failure& failure : certificate.assessment.new_failures)
+    if (certificate.stories.size() < kFailuresMax)
+      certificate.stories.push_back(story_in(folder + "/" + failure.runs.front().run_folder, failure));
 }
 
 // What shards of one suite have in common. Machines may lack the same fault for different reasons.
@@ -186,12 +194,10 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
   certificate.host = (options.slurm ? "Slurm, submitted from " : "") + describe_host();
   identify_store(target_spec(request), certificate);
   certificate.code_coverage = count_functions(read_code_coverage(folder->path));
-  find_unusual_log_lines(folder->path, certificate);
+  tell_failures(folder->path, certificate);
   if (request.shards == 1) update_state(options.state, folder->path, certificate, console);
   const auto written = write_certificate(folder->path, certificate);
   console.note(disk_use_line(folder->path, certificate));
-  if (result->end == SuiteEnd::kStopped || result->end == SuiteEnd::kInterrupted)
-    if (const std::string finding = first_finding(certificate, folder->path); !finding.empty() && !console.brief()) console.say(finding);
   std::string resume = resume_command(folder->path, options.unstored_arguments);
   // A suite that this limit has ended is resumed to get past it.
   if (result->end == SuiteEnd::kInterrupted && options.max_time != kNever)
@@ -200,7 +206,7 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
     print_certificate(certificate, folder->path, resume, console);
   } else {
     console.say(report::printable("FAILED: the store cannot start: " + result->start_failure) +
-                (console.brief() ? "" : "\nnext: " + report::printable(try_command(request))));
+                (console.brief() ? "" : "\nNext: " + report::printable(try_command(request))));
   }
   if (console.json()) std::fputs(pretty_json(certificate_to_value(certificate)).c_str(), stdout);
   if (made) *made = certificate;
@@ -280,6 +286,7 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
   for (const std::string& folder : folders) add_coverage(coverage, read_code_coverage(folder));
   certificate.code_coverage = count_functions(coverage);
   if (auto written = write_code_coverage(to, coverage); !written) return failed(written.error(), console);
+  tell_failures(to, certificate);
   update_state(state_file, to, certificate, console);
   if (auto written = write_request(to, *request); !written) return failed(written.error(), console);
   for (const CertificateCell& cell : certificate.cells)

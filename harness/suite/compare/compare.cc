@@ -145,7 +145,9 @@ ExitCode publish_comparison(const TargetComparison& comparison, const std::strin
                                       report::printable(comparison_verdicts(comparison)),
                                       console.verbose() ? "" : ". Add -v for all figures.",
                                       report::printable(command_after(comparison, folder)));
-  console.say(comparison_summary_text(comparison) + end, comparison_text(comparison) + end);
+  const TextOptions screen = console.text_options();
+  console.say(comparison_summary_text(comparison, screen) + end,
+              comparison_text(comparison, screen) + end);
   if (console.json()) std::fputs(json.c_str(), stdout);
   if (!written) {
     console.error(written.error().message);

@@ -16,7 +16,6 @@
 namespace assay {
 namespace {
 
-constexpr size_t kWitnessShown = 80;  // characters in a progress line
 constexpr Nanos kSilenceMax = seconds(25);
 constexpr Nanos kLostHostPatience = seconds(600);
 constexpr int kHostLossesMax = 3;  // in one test case
@@ -101,7 +100,7 @@ class SuiteRunner {
     if (const Verdict* coverage = attempt.verdict ? attempt.verdict->find("coverage") : nullptr)
       for (const auto& [name, text] : coverage->facts)
         if (name == kRateLimitLine && !std::exchange(explained_rate_, true))
-          show("not tested at " + text + "; each run measures this anew");
+          show("not tested at " + text + "; each run measures this anew", true);
   }
 
   int tries_of(const RunAttempt& attempt) const {
@@ -243,9 +242,11 @@ class SuiteRunner {
     const bool retry = repeats || (!stopping() && needs_retry(test_case, attempt));
     if (retry) start(test_case, {.test_case = attempt.test_case, .number = attempt.number + 1});
     if (!retry) count_done(attempt.test_case);
+    failed_ += is_violation(attempt.outcome()) && !test_case.negative_control;
     show(attempt_text(test_case, attempt) + (repeats ? " (trying once more)"
                                              : retry ? " (retrying for longer)"
-                                                     : ""));
+                                                     : ""),
+         attempt.outcome() == RunOutcome::kFailed);
     for (size_t i = 0; i < attempt.beside.size(); ++i)
       if (RunAttempt other = attempt.beside[i]; other.outcome() != attempt.outcome()) {
         other.took = attempt.took;
@@ -254,7 +255,8 @@ class SuiteRunner {
     explain_rate(attempt);
   }
 
-  void show(const std::string& text) {
+  // On a terminal, the next line replaces this one unless it `stays`.
+  void show(const std::string& text, bool stays = false) {
     last_line_ = executor_.now();
     std::string line = fmt::format("[{}{}{}/{}", options_.label, options_.label.empty() ? "" : ", ",
                                    done_, size());
@@ -264,7 +266,9 @@ class SuiteRunner {
       const int64_t left = time / seconds(1) + 1;
       line += fmt::format(", {}:{:02} left", left / 60, left % 60);
     }
-    console_.note(report::printable(line + "] " + text));
+    line = report::printable(line + "] " + text);
+    if (stays) return console_.note(line);
+    console_.step(line, failed_ == 0 ? "" : fmt::format("{} failed ", failed_));
   }
 
   std::string running_text() const {
@@ -289,11 +293,8 @@ class SuiteRunner {
         test_case.spec.backend != BackendKind::kSim)
       line += fmt::format(", {} ok/s", seconds(ok) / attempt.took);
     if (attempt.number > 1) line += fmt::format(" (attempt {})", attempt.number);
-    // A failure's message is its only record on the terminal; a witness is also in the result.
-    const bool whole = console_.verbose() || attempt.outcome() == RunOutcome::kFailed;
-    if (attempt.outcome() != RunOutcome::kValid && (whole || !detected))
-      line +=
-          ": " + (whole ? attempt.witness() : report::shortened(attempt.witness(), kWitnessShown));
+    if (attempt.outcome() != RunOutcome::kValid && (console_.verbose() || !detected))
+      line += ": " + attempt.witness();
     return line;
   }
 
@@ -304,7 +305,7 @@ class SuiteRunner {
   Schedule by_index_{
       {.deadline = options_.deadline, .parallel = static_cast<double>(options_.jobs.most)}};
   Schedule& schedule_ = options_.schedule != nullptr ? *options_.schedule : by_index_;
-  size_t done_ = 0;
+  size_t done_ = 0, failed_ = 0;
   size_t steady_runs_ = 0, explained_runs_ = SIZE_MAX;
   Nanos steady_since_;
   bool explained_rate_ = false;

@@ -68,8 +68,8 @@ TEST_F(FollowUpsTest, EachFingerprintIsTriedOnExt4Once) {
       run(fmt::format(R"({}, {{"name": "b", "nemesis": "power-loss,pause"}})", kPlain),
           {"a", "b", "a.ext4-1", "a.ext4-3"});
   EXPECT_EQ(runs_on_ext4(made), 3);
-  for (const std::string& page :
-       {certificate_summary(made, ""), certificate_html(made), certificate_markdown(made)})
+  for (const std::string& page : {certificate_summary(made, {.width = 1000}),
+                                  certificate_html(made), certificate_markdown(made)})
     EXPECT_THAT(page, ::testing::HasSubstr("2 of 3 runs on ext4"));
 }
 
@@ -79,7 +79,7 @@ TEST_F(FollowUpsTest, AMissOnExt4ExcusesNothing) {
       "sequences": "crash-after-disk-error", "set": {"disk-error.nth": "2", "corruption.files": "*"}})",
           {"a"});
   EXPECT_EQ(made.verdict(), Status::kInvalid);
-  EXPECT_THAT(certificate_summary(made, ""),
+  EXPECT_THAT(certificate_summary(made, {.width = 1000}),
               ::testing::ContainsRegex("0 of 3 runs on ext4 .with power-loss,pause"));
 }
 
@@ -142,13 +142,14 @@ TEST_F(FollowUpsTest, AFailureThatAlsoShowsWithoutAPowerLossIsNotRepeated) {
 TEST_F(FollowUpsTest, ControlsSayWhatAFailureNeedsAndExcuseNothing) {
   using testing::HasSubstr;
   const Certificate made = run(kPlain, {"a", "a.no-faults-2", "a.again-1", "a.again-3"});
-  EXPECT_THAT(certificate_summary(made, ""),
+  EXPECT_THAT(certificate_summary(made, {.width = 1000}),
               HasSubstr("it needs no fault (see a.no-faults-2); it showed again in 1 of 3 runs "
                         "without faults, 2 of 3 runs unchanged, 0 of 3 runs on ext4"));
   EXPECT_EQ(made.assessment.failures.at(0).runs.size(), 1U);
   const Certificate once = run(kPlain, {"a"});
   EXPECT_EQ(once.verdict(), Status::kInvalid);
-  EXPECT_THAT(certificate_summary(once, ""), testing::Not(HasSubstr("needs no fault")));
+  EXPECT_THAT(certificate_summary(once, {.width = 1000}),
+              testing::Not(HasSubstr("needs no fault")));
 }
 
 class TracerTrialsTest : public FollowUpsTest {

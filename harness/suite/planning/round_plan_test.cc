@@ -105,8 +105,8 @@ TEST_F(RoundPlanTest, RunsTheRequiredCasesFirstAndNamesWhatDidNotFit) {
   EXPECT_GE(executor_.now(), seconds(100));
   EXPECT_EQ(made.budget.left_out.size() + executor_.started.size(), 23U);
   const Certificate stored = *certificate_from_value(certificate_to_value(made), "");
-  for (const std::string& page :
-       {certificate_summary(stored, ""), certificate_html(stored), certificate_markdown(stored)})
+  EXPECT_THAT(certificate_summary(stored, {}), HasSubstr("Not tested  13 of 23 test cases"));
+  for (const std::string& page : {certificate_html(stored), certificate_markdown(stored)})
     EXPECT_THAT(page, ::testing::ContainsRegex("left out to fit into .*p20, k2"));
   EXPECT_THAT(certificate_junit(made), HasSubstr("test case k2"));
 

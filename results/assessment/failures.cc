@@ -1,0 +1,115 @@
+#include "results/assessment/failures.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "results/assessment/triage.h"
+
+namespace assay {
+namespace grouping {
+namespace {
+
+// The workloads of a pack have shared one.
+std::string cluster_of(const RunEvidence& run) {
+  return run.pack.empty() ? run.name + " " + run.run_folder : run.pack;
+}
+
+struct Occurrence {
+  const RunEvidence* run;
+  const RunFinding* finding;
+
+  bool is_before_faults() const { return run->precedes_all_faults(*finding); }
+};
+using Occurrences = std::vector<Occurrence>;
+using Group = std::map<Symptom, Occurrences>;
+
+// Wrong data spoils every answer that depends on it. A backup has code of its own.
+bool can_explain(Harm cause, Harm effect) {
+  using enum Harm;
+  if (cause <= kList) return effect <= kView;
+  return (cause == kIsolation && effect == kWorkload) ||
+         (cause >= kNoQuorum && cause <= kNodesDiffer && effect <= kView) ||
+         (cause == kCrash && effect == kOutage) ||
+         ((cause == kCrash || cause == kOutage) && effect == kAction);
+}
+
+// Whether the group explains a symptom: it can, and it shows on at least half of the symptom's
+// clusters that looked for it. Hashes differ so readily that they must never differ without it.
+// What needs no fault is not explained by what has always followed one.
+bool explains(const Group& group, const Symptom& symptom, const Occurrences& seen,
+              std::span<const RunEvidence> runs) {
+  std::set<std::string> checks, with_cause, looked;
+  bool needs_fault = true;
+  for (const auto& [cause, occurrences] : group) {
+    if (!can_explain(cause.harm, symptom.harm)) continue;
+    for (const Occurrence& one : occurrences) {
+      checks.insert(one.finding->check);
+      with_cause.insert(cluster_of(*one.run));
+      needs_fault &= !one.is_before_faults();
+    }
+  }
+  if (needs_fault && std::ranges::any_of(seen, &Occurrence::is_before_faults)) return false;
+  for (const RunEvidence& run : runs)
+    if (std::ranges::any_of(checks, [&](const auto& check) { return run.checks.contains(check); }))
+      looked.insert(cluster_of(run));
+  std::set<std::string> together, alone;
+  for (const Occurrence& one : seen) {
+    const std::string cluster = cluster_of(*one.run);
+    if (with_cause.contains(cluster))
+      together.insert(cluster);
+    else if (looked.contains(cluster))
+      alone.insert(cluster);
+  }
+  return !together.empty() &&
+         alone.size() <= (symptom.harm == Harm::kNodesDiffer ? 0 : together.size());
+}
+
+Failure failure_of(const Group& group) {
+  // The simplest account: no fault, and no other violation that explains it.
+  const Occurrence example = std::ranges::min(group.begin()->second, {}, [](const Occurrence& one) {
+    return std::tuple(one.run->purpose.control_run.has_value(), !one.is_before_faults(),
+                      one.finding->consequence);
+  });
+  Failure failure{.example = *example.finding, .needs_no_fault = example.is_before_faults()};
+  std::set<std::string> clusters;
+  const auto add = [&](const Occurrence& one) {
+    if ((failure.runs.empty() || !one.run->purpose.control_run) &&
+        clusters.insert(cluster_of(*one.run)).second)
+      failure.runs.push_back(
+          {one.run->name, one.run->run_folder, one.finding->witness, cluster_of(*one.run)});
+    if (std::ranges::count(failure.fingerprints, one.finding->fingerprint) == 0)
+      failure.fingerprints.push_back(one.finding->fingerprint);
+    failure.violates.insert(one.finding->violates.begin(), one.finding->violates.end());
+  };
+  add(example);
+  for (const auto& [symptom, occurrences] : group) {
+    failure.symptoms.push_back(symptom);
+    std::ranges::for_each(occurrences, add);
+  }
+  return failure;
+}
+
+}  // namespace
+}  // namespace grouping
+
+std::vector<Failure> group_failures(std::span<const RunEvidence> runs, const KnownFailures& known) {
+  using grouping::Group;
+  Group all;
+  for (const RunEvidence& run : runs)
+    for (const RunFinding& finding : run.findings)
+      if (!run.control_for && !is_known(finding, run, known))
+        all[symptom_of(finding)].push_back({&run, &finding});
+  std::vector<Group> groups;
+  for (const Group::value_type& one : all) {
+    const auto cause = std::ranges::find_if(groups, [&](const Group& group) {
+      return grouping::explains(group, one.first, one.second, runs);
+    });
+    (cause == groups.end() ? groups.emplace_back() : *cause).insert(one);
+  }
+  std::vector<Failure> failures(groups.size());
+  std::ranges::transform(groups, failures.begin(), grouping::failure_of);
+  return failures;
+}
+
+}  // namespace assay

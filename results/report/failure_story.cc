@@ -1,0 +1,146 @@
+#include "results/report/failure_story.h"
+
+#include <algorithm>
+#include <map>
+#include <span>
+
+#include "checkers/affected_nodes.h"
+#include "checkers/episode_context.h"
+#include "checkers/history/formatting.h"
+#include "results/report/drawings.h"
+#include "results/report/markup.h"
+#include "results/report/witness_context.h"
+#include "results/report/words.h"
+
+namespace assay::report {
+namespace story {
+namespace {
+
+constexpr size_t kOperationsMax = 3;
+
+// From the first operation of the witness until the failure had shown, and on which nodes.
+Anomaly extent_of(const Report& report, Harm harm) {
+  if (harm == Harm::kCrash && !report.crashes.empty()) {
+    const NodeCrash& crash = report.crashes.front();
+    return {.begin = crash.time, .end = crash.time, .nodes = {crash.node}};
+  }
+  const Verdict& worst = *report.verdict.worst();
+  Anomaly extent = worst.anomalies.empty() ? Anomaly{} : worst.anomalies.front();
+  if (worst.word() == Word::kBlocked) extent.end = extent.begin;
+  for (const Operation& op : report.witness_operations)
+    extent.begin = std::min(extent.begin, op.invoke_time());
+  return extent;
+}
+
+// The last fault in force meanwhile, or else the last one on the nodes involved. A write is lost
+// long before a read shows it, so there the first crash counts.
+const FaultInterval* telling_fault(const Report& report, const Symptom& symptom) {
+  const Anomaly extent = extent_of(report, symptom.harm);
+  const auto is_involved = [&](Symbol node) {
+    return extent.nodes.empty() || std::ranges::count(extent.nodes, node.text()) > 0;
+  };
+  std::vector<const FaultInterval*> meanwhile;
+  const FaultInterval* earlier = nullptr;
+  for (const FaultInterval& fault : report.digest.intervals) {
+    if (!fault.installed || extent.end == kNever || fault.asked > extent.end) continue;
+    if (fault.kind == symptom.part) continue;  // the title names that action already
+    if (fault.healed_at >= extent.begin && symptom.harm != Harm::kCrash)
+      meanwhile.push_back(&fault);
+    else if (std::ranges::any_of(affected_nodes(fault), is_involved))
+      earlier = &fault;
+  }
+  if (meanwhile.empty()) return symptom.harm == Harm::kRestore ? nullptr : earlier;
+  if (symptom.harm != Harm::kLostWrite && symptom.harm != Harm::kList) return meanwhile.back();
+  const auto crash = std::ranges::find_if(meanwhile, [](const FaultInterval* fault) {
+    return fault->effect == FaultEffect::kPowerLoss || fault->effect == FaultEffect::kCrash;
+  });
+  const bool began_in_fault = meanwhile.front()->asked <= extent.begin;
+  return began_in_fault || crash == meanwhile.end() ? meanwhile.front() : *crash;
+}
+
+// The write that the outage began with, which may be what the store cannot handle.
+std::optional<Operation> first_unanswered_write(const History& history, const Anomaly& outage) {
+  for (size_t id = 0; id < history.size() && history[id].invoke_time() <= outage.end; ++id)
+    if (const Operation op = history[id]; is_open(op) && op.f() != f::read && op.f() != f::list &&
+                                          op.invoke_time() >= outage.begin - seconds(1))
+      return op;
+  return std::nullopt;
+}
+
+}  // namespace
+}  // namespace story
+
+Rows crash_rows(const Report& report) {
+  const NodeCrash& crash = report.crashes.front();
+  Rows rows{
+      {Line("crash"), Line(crash.title + (crash.faults.empty() ? "" : ", " + crash.faults[0]))}};
+  const auto log = std::ranges::find(report.info.crash_logs, crash.node, &NodeLog::node);
+  if (log == report.info.crash_logs.end()) return rows;
+  std::vector<std::string> lines;
+  const auto message = std::ranges::find_if(log->lines, is_crash_message, &StampedLine::text);
+  const bool has_message = message != log->lines.end();
+  for (auto line = has_message ? message : message - std::min<ptrdiff_t>(std::ssize(log->lines), 2);
+       line != log->lines.end() && lines.size() < 2; ++line)
+    lines.push_back(shortened(line->text, kQuotedMax));
+  std::erase(lines, "");
+  add_rows(rows, has_message ? "it logged" : "last logged", lines);
+  return rows;
+}
+
+std::string operation_row(const Report& report, const Operation& operation, size_t value_max) {
+  std::string row = fmt::format("p{}", operation.process().id);
+  if (!operation.node().empty()) row += fmt::format(" on {}", operation.node().text());
+  if (const std::string via = via_text(operation);
+      via != fmt::format(" via {}", operation.node().text()))
+    row += via;
+  if (!operation.key().empty()) row += "  " + shortened(operation.key().text(), kQuotedMax);
+  return fmt::format("{}  {}  {}", row, operation_text(operation, value_max, report.divergence),
+                     outcome_text(operation));
+}
+
+FailureStory story_of(const Report& report, const Failure& failure) {
+  const Symptom& symptom = failure.symptoms.front();
+  const Verdict& worst = *report.verdict.worst();
+  const bool has_lines = worst.witness && !worst.witness->lines.empty();
+  FailureStory story{.witness =
+                         shortened(has_lines ? worst.witness->lines[0] : worst.reason, kQuotedMax)};
+  std::multimap<Nanos, std::string> events;
+  if (failure.needs_no_fault) {
+    story.after = ", without any fault";
+  } else if (const FaultInterval* fault = story::telling_fault(report, symptom)) {
+    const std::string clause = fault_clause(report.history.header(), *fault);
+    story.after = " after " + clause;
+    events.emplace(
+        fault->asked,
+        clause + (fault->healed_at == kNever ? "" : ", until " + point_text(fault->healed_at, 3)));
+  }
+  const auto add = [&](const Operation& op, const char* remark) {
+    events.emplace(op.invoke_time(), "client " + operation_row(report, op, 20) + remark);
+  };
+  if (symptom.harm == Harm::kCrash && !report.crashes.empty()) {
+    story.facts = crash_rows(report);
+  } else if (worst.word() == Word::kBlocked && !worst.anomalies.empty()) {
+    if (const auto op = story::first_unanswered_write(report.history, worst.anomalies.front()))
+      add(*op, "  (the first unanswered write)");
+    story.facts.push_back({Line("errors"), Line(error_in_outage(report.history, report.verdict))});
+  } else if (has_lines && worst.witness->cycle.empty()) {
+    const auto wrong = wrong_operation(report.history, report.witness);
+    const std::span operations(report.witness_operations);
+    for (const Operation& op : operations.last(std::min(operations.size(), story::kOperationsMax)))
+      add(op, wrong && wrong->id() == op.id() ? "  (wrong)" : "");
+  }
+  for (const auto& [time, what] : events)
+    story.events.push_back({Line(point_text(time, 3)), Line(what)});
+  return story;
+}
+
+std::string failure_picture(const Report& report) {
+  constexpr double kWidth = 700;
+  constexpr size_t kColumns = 160;
+  if (report.verdict.word() != Word::kInvalid || report.witness_operations.empty())
+    return run_strip(report, timeline_of(report.history, report.digest, kColumns), kWidth);
+  const std::string cycle = cycle_drawing(report, kWidth);
+  return cycle.empty() ? witness_drawing(report, kWidth) : cycle;
+}
+
+}  // namespace assay::report
