@@ -61,6 +61,7 @@ struct AnomalyKind {
   unsigned explained_by = kNoDamage;
   unsigned causes = kNoDamage;
   VariantSuffix suffix = VariantSuffix::kNone;
+  bool is_of_content = true;  // false: any answer would have been wrong, whatever it held
 
   bool is_of(std::string_view path) const {
     return check == path || (check.ends_with('/') && path.starts_with(check));

@@ -87,6 +87,8 @@ TEST(Symptoms, NameOnlyWhatTheEvidenceProvesUnderTheReleasedFingerprint) {
   EXPECT_FALSE(stale.violates.contains(Guarantee::kCommitBeforeAck));
   const RunFinding list = failing(violation("durable", {.in_list = true})).findings.at(0);
   EXPECT_EQ(symptom_of(list).harm, Harm::kList);
+  const RunEvidence cut_off = failing(violation("minority-silence/reads", {.in_list = true}));
+  EXPECT_EQ(symptom_of(cut_off.findings.at(0)).harm, Harm::kStaleRead);
   for (const RunFinding& finding : {stale, list}) EXPECT_EQ(finding.fingerprint, "lost-write");
 }
 

@@ -59,14 +59,15 @@ std::string Symptom::headline(const std::string& circumstances) const {
 
 Symptom symptom_of(const RunFinding& finding) {
   using enum Harm;
-  const Harm harm = kind_of_finding(finding).harm;
+  const AnomalyKind& kind = kind_of_finding(finding);
+  const Harm harm = kind.harm;
   if (harm == kView || harm == kRestore || harm == kAction) return {harm, named_part(finding)};
   if (harm == kCrash) return {harm, finding.fingerprint};
   if (finding.status == Status::kBlocked && harm != kNodesDiffer) return {kOutage, ""};
   if (harm == kWorkload || harm == kOther)
     return {harm, finding.check.substr(finding.check.find('/') + 1)};
   const bool may_be_the_list = harm == kLostWrite || harm == kNoOrder || harm == kStaleRead;
-  return {finding.in_list && may_be_the_list ? kList : harm, ""};
+  return {finding.in_list && kind.is_of_content && may_be_the_list ? kList : harm, ""};
 }
 
 }  // namespace assay

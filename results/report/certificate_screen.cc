@@ -47,10 +47,11 @@ std::string lead_sentence(const Certificate& certificate) {
     for (const Failure& failure : assessment.new_failures)
       for (const FailedRun& run : failure.runs) failed.insert(run.cluster);
     // A failure counts in any attempt, also in one that another has replaced.
-    return fmt::format(
-        "{}, in {} of {}. {} of {} claimed guarantees held.",
-        counted(std::ssize(assessment.new_failures), "failure", "failures"), failed.size(),
-        counted(std::max(counts.runs, std::ssize(failed)), "run", "runs"), held, claimed);
+    return fmt::format("{}, in {} of {}. Of {} claimed guarantees, {} held and {} failed.",
+                       counted(std::ssize(assessment.new_failures), "failure", "failures"),
+                       failed.size(),
+                       counted(std::max(counts.runs, std::ssize(failed)), "run", "runs"), claimed,
+                       held, std::ranges::count_if(rows, is_violation, &GuaranteeResult::status));
   }
   if (certificate.verdict() != Status::kValid)
     return sentence(capitalised(assessment.actual.reason));
@@ -94,7 +95,9 @@ void add_failures(const Certificate& certificate, Document& page) {
     const FailureStory story =
         i < certificate.stories.size() ? certificate.stories[i] : FailureStory{};
     Document text, card;
-    text.paragraph(story.witness.empty() ? failure.example.witness : story.witness);
+    const bool is_retold = i == 0 && failure.example.is_crash() && story.facts.size() > 1;
+    text.in(is_retold ? kDetails : kEverywhere)
+        .paragraph(story.witness.empty() ? failure.example.witness : story.witness);
     text.in(i == 0 ? kEverywhere : kDetails).facts(story.events, "facts events");
     for (const auto& [forms, max] : {std::pair{kShort, size_t{1}}, {kDetails, kListedInDetail}}) {
       const bool is_brief = forms == kShort && i > 0;
