@@ -50,7 +50,7 @@ std::string stop_text(const SuiteStop& stop) {
                                      "a store that cannot start"};
   if (stop.cause == StopCause::kNone) return "";
   return fmt::format("stopped by {} after {}{}", kCauses[static_cast<size_t>(stop.cause)],
-                     format_duration(seconds(std::llround(to_seconds(stop.after)))),
+                     format_duration(seconds(std::max(1LL, std::llround(to_seconds(stop.after))))),
                      stop.planned > stop.after ? " of " + format_duration(stop.planned) : "");
 }
 

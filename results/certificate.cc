@@ -346,6 +346,12 @@ Value certificate_to_value(const Certificate& certificate) {
   if (const auto all = assessment.actual.reservations(); !all.empty()) put(members, "reservations", list_to_value(all));
   if (!certificate.unmatched_names.empty()) put(members, "unmatched_names", list_to_value(certificate.unmatched_names));
   put(members, "failures", failures_to_value(assessment.failures));
+  if (const auto& failures = certificate.assessment.new_failures; !failures.empty())
+    put(members, "new_failures", list_to_value(failures, [](const Failure& failure) {
+          return Value::object({{Symbol("title"), Value(failure.symptoms.front().title())},
+                                {Symbol("fingerprints"), list_to_value(failure.fingerprints)},
+                                {Symbol("run_folder"), Value(failure.runs.front().run_folder)}});
+        }));
   put(members, "excuses", list_to_value(assessment.excuses, [](const RunExcuse& one) {
         Members excuse = excuse_to_value(one.excuse).as_object();
         put(excuse, "cell", Value(one.test_case));

@@ -133,7 +133,7 @@ struct Certificate {
   std::map<std::string, NightlyCoverage> nights = {};  // by space; not read back
   FunctionCounts code_coverage = {};                   // not read back
   std::vector<std::string> unmatched_names = {};       // likewise
-  std::vector<report::FailureStory> stories = {};      // of the first new failures; likewise
+  std::vector<report::FailureStory> stories;      // of the first new failures; likewise
 
   Status verdict() const { return assessment.actual.verdict; }
 };

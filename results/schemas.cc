@@ -433,6 +433,10 @@ constexpr std::string_view kCertificate = R"json({
     "version": {"const": 1},
     "word": {"anyOf": [{"$ref": "#/$defs/word"}, {"const": "failed"}]},
     "verdict": {"title": "the same as word", "type": "string"},
+    "new_failures": {"title": "as the report groups them; the first fingerprint shows in run_folder", "type": "array", "items": {
+      "type": "object", "required": ["title", "fingerprints", "run_folder"],
+      "properties": {"title": {"type": "string"}, "fingerprints": {"type": "array", "items": {"type": "string"}}, "run_folder": {"type": "string"}}
+    }},
     "rules": {"enum": [1, 2, 3, 4, 5, 6], "title": "2: the verdict is never better than the worst test case; 3: it follows from obligations and evidence; 4: its runs end with the final audit; 5: it has an inventory; 6: unchecked facts and undetected planted errors are no evidence"},
     "reservations": {"title": "what `assay verify --strict` refuses", "$ref": "#/$defs/texts"},
     "unmatched_names": {"title": "warnings about the description, the profile and the known failures", "$ref": "#/$defs/texts"},

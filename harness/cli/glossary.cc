@@ -28,6 +28,11 @@ const std::vector<GlossaryEntry>& glossary() {
        {"symptom"},
        "A failure is a group of violations that one bug probably caused, named after the worst\n"
        "thing that a client suffered. Its other symptoms and all its fingerprints are listed.\n"},
+      {"timeline",
+       {"via", "seen in", "breaks"},
+       "A failure's timeline has its last operations and the fault among them. In \"client p5 on\n"
+       "n2 via n1  k7  write 4  ok\", p5 asked the node n2, n1 served the request, and k7 is the\n"
+       "key. \"Seen in\" names test cases, which `assay certify --plan -v` describes.\n"},
       {"description",
        {},
        "A description is the JSON file that says how to start a store, how to talk to it, and\n"
@@ -52,9 +57,10 @@ const std::vector<GlossaryEntry>& glossary() {
        "A scenario is an order of faults that a run aims for, such as a crash during an\n"
        "election. A run that misses its scenarios is VACUOUS.\n"},
       {"control-run",
-       {"diagnostic rerun", "cause"},
-       "A control run repeats a failing test case with one change, such as without faults or on\n"
-       "ext4, to show what the failure needs. --control-time limits them.\n"},
+       {"diagnostic rerun", "cause", "untraced", "unchanged"},
+       "A control run repeats a failing test case with one change, to show what the failure\n"
+       "needs: without faults, on ext4, without the tracer, or at a fifth of the rate. If it\n"
+       "shows without faults, it needs none. --control-time limits these runs.\n"},
       {"self-check",
        {"planted error", "deliberate error"},
        "The self-check shows that Assay would have noticed a bug: it puts errors into copies of\n"
@@ -113,6 +119,7 @@ const std::vector<GlossaryEntry>& glossary() {
        "pass.\n"},
       {"exit-codes",
        {},
+       "The exit code is the verdict.\n"
        "0    valid, or the verdict matched --expect\n"
        "1    invalid: a violation was found\n"
        "2    unknown: the check was undecided\n"
@@ -202,7 +209,7 @@ const std::vector<GlossaryEntry>& glossary() {
        "A value that identifies one version of a key, such as etcd's mod_revision. A read\n"
        "returns it and a conditional write compares it.\n"},
       {"revision",
-       {},
+       {"store revision"},
        "A store-wide counter that increases with every committed change. It serves as a\n"
        "version token and as the starting point of a watch.\n"},
       {"watch",
@@ -464,7 +471,7 @@ const std::vector<GlossaryEntry>& glossary() {
        "A value changes from A to B and back to A, so comparing values cannot reveal the\n"
        "change.\n"},
       {"chain-hash",
-       {},
+       {"hash", "hashes"},
        "A running hash of all log entries that a node has applied. Nodes at the same index\n"
        "must have the same hash.\n"},
       {"error-mapping",

@@ -13,7 +13,8 @@ struct GlossaryEntry {
   std::string_view text;                  // ends with a newline
 
   std::string_view first_sentence() const {
-    return text.substr(0, std::min({text.find(". "), text.find(".\n"), text.size() - 1}) + 1);
+    return text.substr(
+        0, std::min({text.find(". "), text.find(".\n"), text.find(":\n"), text.size() - 1}) + 1);
   }
 };
 

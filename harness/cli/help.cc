@@ -17,7 +17,7 @@ struct CommandGuide {
   std::string_view name;
   CommandGroup group;
   std::string_view example;
-  std::string_view usual_options = {};  // what -h shows, each between spaces; empty: all
+  std::string_view usual_options;  // what -h shows, each between spaces; empty: all
 };
 
 // In the order of the help.
@@ -28,7 +28,8 @@ constexpr CommandGuide kCommandGuides[] = {
      "--fail-fast --out --json "},
     {"certify", CommandGroup::kTest,
      "assay certify --target ./mystore/mystore.json --profile release",
-     " --target --profile --plan --set --case --max-time --time-limit --known-failures --state "
+     " --target --profile --plan --set --case --fail-fast --max-time --time-limit --known-failures "
+     "--state "
      "--resume --out --json "},
     {"compare", CommandGroup::kTest, "assay compare raft etcd",
      " --require --nemesis --repetitions --time-limit --rate --set --out --json "},

@@ -33,9 +33,14 @@ Result<StoredRun> first_failure_in(const fs::path& file, std::string_view wanted
   const auto document = read_document(file, "certificate");
   const auto certificate = document ? certificate_from_value(*document, file) : document.error();
   if (!certificate) return certificate.error();
+  // The one that the report leads with.
+  for (const Value& failure : items_in((*document)["new_failures"]))
+    if (const auto names = texts_in(failure["fingerprints"]);
+        !names.empty() && (wanted.empty() || wanted == names[0]))
+      return chosen_run(file.parent_path() / failure.text_or("run_folder", ""), names[0], {});
+  std::vector<std::string_view> names;
   for (const Value& group : items_in((*document)["failures"])) {  // the new ones come first
-    const std::string_view name = group.text_or("fingerprint", "");
-    if (!wanted.empty() && name != wanted) continue;
+    const std::string_view name = wanted.empty() ? group.text_or("fingerprint", "") : wanted;
     const auto is_it = [&](const RunFinding& finding) { return finding.matches(name); };
     for (const CertificateCell& cell : certificate->cells) {
       if (std::ranges::count(items_in(group["runs"]), Value(cell.id)) == 0) continue;
@@ -43,8 +48,12 @@ Result<StoredRun> first_failure_in(const fs::path& file, std::string_view wanted
         if (std::ranges::any_of(attempt->evidence.findings, is_it))
           return chosen_run(file.parent_path() / attempt->run_folder, name, {});
     }
+    if (!items_in(group["runs"]).empty()) names.push_back(group.text_or("fingerprint", ""));
   }
-  if (!wanted.empty()) return first_failure_in(file, "");  // its run may know that name too
+  if (!wanted.empty() && !names.empty())
+    return input_error(
+        fmt::format("--fingerprint: expected one of the certificate's ({}), found {:?}",
+                    fmt::join(names, "; "), wanted));
   return input_error(fmt::format("{}: expected a failure, found none: name one of its runs",
                                  file.parent_path().string()));
 }

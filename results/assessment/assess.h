@@ -54,7 +54,7 @@ struct Conclusion {
   Inventory inventory = {};                 // with the statuses that the runs give
   // The reservations of a valid verdict: what the runs left open, and what the rows lack.
   std::vector<std::string> unchecked, untested;
-  std::string caveats = {};  // those in `reason` that are no reservations, each after "; "
+  std::string caveats;  // those in `reason` that are no reservations, each after "; "
 
   std::vector<std::string> reservations() const;
 };

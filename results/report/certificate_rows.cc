@@ -80,6 +80,21 @@ CertificateRow guarantee_row(const Certificate& certificate, const GuaranteeResu
   return row;
 }
 
+Line grid_cell(const CertificateRow& row, const FaultColumn* column) {
+  DistinctRuns met, failed;
+  int64_t all = 0, failures = 0;
+  for (const auto& [cell, has_failed] : row.runs) {
+    if (column != nullptr && faults_in(*cell, *column) == 0) continue;
+    const RunEvidence run = cell->full_evidence();
+    all += met.is_new(run);
+    failures += has_failed && failed.is_new(run);
+  }
+  if (failures > 0)
+    return Span{.text = fmt::format("{} of {}", failures, all), .style = "met broken"};
+  if (all == 0) return Span{.text = "-", .style = "met never"};
+  return Span{.text = grouped(all), .style = all < 10 ? "met seldom" : "met often"};
+}
+
 CertificateRow item_row(const InventoryItem& item, const std::string& name, const Symptom& symptom,
                         const std::vector<const CertificateCell*>& runs) {
   CertificateRow row{
@@ -100,22 +115,9 @@ CertificateRow item_row(const InventoryItem& item, const std::string& name, cons
     row.status = found->status;
     row.note = Line(run_link(cell->id, cell->run_folder)) + (": " + found->witness);
   }
+  if (row.status == Status::kValid)
+    row.note = "held in " + grid_cell(row, nullptr).text() + " of the runs";
   return row;
-}
-
-Line grid_cell(const CertificateRow& row, const FaultColumn* column) {
-  DistinctRuns met, failed;
-  int64_t all = 0, failures = 0;
-  for (const auto& [cell, has_failed] : row.runs) {
-    if (column != nullptr && faults_in(*cell, *column) == 0) continue;
-    const RunEvidence run = cell->full_evidence();
-    all += met.is_new(run);
-    failures += has_failed && failed.is_new(run);
-  }
-  if (failures > 0)
-    return Span{.text = fmt::format("{} of {}", failures, all), .style = "met broken"};
-  if (all == 0) return Span{.text = "-", .style = "met never"};
-  return Span{.text = grouped(all), .style = all < 10 ? "met seldom" : "met often"};
 }
 
 }  // namespace
@@ -125,6 +127,7 @@ std::vector<CertificateRow> certificate_rows(const Certificate& certificate) {
   using namespace certificate_table;
   const auto runs = runs_of_store(certificate);
   std::vector<CertificateRow> rows;
+  rows.reserve(certificate.assessment.actual.guarantees.size());
   for (const GuaranteeResult& result : certificate.assessment.actual.guarantees)
     rows.push_back(guarantee_row(certificate, result, runs));
   const std::vector<InventoryItem>& items = certificate.assessment.actual.inventory.items;

@@ -102,6 +102,8 @@ void add_failures(const Certificate& certificate, Document& page) {
     for (const auto& [forms, max] : {std::pair{kShort, size_t{1}}, {kDetails, kListedInDetail}}) {
       const bool is_brief = forms == kShort && i > 0;
       Rows rows = is_brief ? Rows() : story.facts;
+      if (is_brief && failure.example.is_crash() && story.facts.size() > 1)
+        rows.push_back({Line("logged"), story.facts.back().back()});
       for (Row& row : rows) row[0] = capitalised(row[0].text());
       const Rows facts = failure_facts(certificate, failure, max);
       rows.insert(rows.end(), is_brief ? facts.end() - 2 : facts.begin(), facts.end());
@@ -173,7 +175,12 @@ Rows notices(const Certificate& certificate, size_t max) {
   if (certificate.verdict() == Status::kValid || !assessment.new_failures.empty()) {
     const std::string& caveats = assessment.actual.caveats;
     add_rows(rows, "Note", {caveats.empty() ? "" : caveats.substr(2)});
-    add_rows(rows, "Note", {stop_text(certificate.budget.stop.value_or(SuiteStop{}))});
+    if (SuiteStop stop = certificate.budget.stop.value_or(SuiteStop{});
+        stop.cause != StopCause::kNone) {
+      stop.planned = {};
+      const std::string share = assessment.new_failures.empty() ? "" : share_that_ran(certificate);
+      add_rows(rows, "Note", {stop_text(stop) + (share.empty() ? "" : "; ") + share});
+    }
   }
   return rows;
 }

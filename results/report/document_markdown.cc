@@ -37,8 +37,9 @@ std::string content_of(const Block& block) {
   std::string out;
   for (const Row& row : block.rows) {
     const std::string label = block.kind == kFacts ? text_of(row.front()) : "";
-    out += fmt::format("{}{}{}\n", block.kind == kParagraph ? "" : "- ",
-                       label.empty() ? "" : label + ": ", text_of(row.back()));
+    const bool goes_on = block.kind == kFacts && label.empty();
+    if (block.kind != kParagraph) out += goes_on ? "  - " : "- ";
+    out += (label.empty() ? "" : label + ": ") + text_of(row.back()) + "\n";
   }
   return out;
 }

@@ -84,7 +84,7 @@ class Writer {
       // At the start of a line, "::" would be a command of GitHub Actions.
       if (!is_first && !word.starts_with("::") && columns(line) + columns(word) >= options_.width) {
         if (cuts && ++lines > kLinesOfACutText) {
-          line = shortened(line + " " + word, options_.width);
+          line = shortened(line.append(" ").append(word), options_.width);
           break;
         }
         out_ += std::exchange(line, std::string(indent, ' ')) + "\n";

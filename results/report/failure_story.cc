@@ -110,12 +110,15 @@ FailureStory story_of(const Report& report, const Failure& failure) {
   } else if (const FaultInterval* fault = story::telling_fault(report, symptom)) {
     const std::string clause = fault_clause(report.history.header(), *fault);
     story.after = " after " + clause;
-    events.emplace(
-        fault->asked,
-        clause + (fault->healed_at == kNever ? "" : ", until " + point_text(fault->healed_at, 3)));
+    // Between its request and its confirmation, a node may still have answered.
+    const Nanos begin = fault->begin == kNever ? fault->asked : fault->begin;
+    events.emplace(begin, clause + (fault->end == kNever
+                                        ? ""
+                                        : ", until " + point_text(std::max(begin, fault->end), 3)));
   }
   const auto add = [&](const Operation& op, const char* remark) {
-    events.emplace(op.invoke_time(), "client " + operation_row(report, op, 20) + remark);
+    events.emplace(op.invoke_time(),
+                   "client " + operation_row(report, op, op.f() == f::txn ? 60 : 20) + remark);
   };
   if (symptom.harm == Harm::kCrash && !report.crashes.empty()) {
     story.facts = crash_rows(report);

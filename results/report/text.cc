@@ -146,16 +146,20 @@ Document summary_of_failures(const Report& run, const std::vector<Failure>& fail
   return page;
 }
 
-Document summary_of(const Report& report) {
+// New ones if there are any. Only Assay's own runs are known to have a store with nodes and faults.
+std::vector<Failure> failures_of(const Report& report) {
   const Outcome outcome = report.headline.outcome;
-  // Only Assay's own runs are known to have a store with nodes and faults.
-  if ((outcome == Outcome::kInvalid || outcome == Outcome::kBlocked) && report.history.header().raw["spec"].is_object()) {
-    const RunEvidence run = run_evidence(report.verdict, report.info);
-    std::vector<Failure> failures = group_failures({&run, 1}, report.info.known_failures);
-    if (failures.empty()) failures = group_failures({&run, 1}, {});
-    std::ranges::stable_partition(failures, [&](const Failure& one) { return one.example.status == status_of(report.verdict.word()); });
-    if (!failures.empty()) return summary_of_failures(report, failures);
-  }
+  if ((outcome != Outcome::kInvalid && outcome != Outcome::kBlocked) || !report.history.header().raw["spec"].is_object()) return {};
+  const RunEvidence run = run_evidence(report.verdict, report.info);
+  std::vector<Failure> failures = group_failures({&run, 1}, report.info.known_failures);
+  if (failures.empty()) failures = group_failures({&run, 1}, {});
+  std::ranges::stable_partition(failures, [&](const Failure& one) { return one.example.status == status_of(report.verdict.word()); });
+  return failures;
+}
+
+Document summary_of(const Report& report) {
+  if (const auto failures = failures_of(report); !failures.empty()) return summary_of_failures(report, failures);
+  const Outcome outcome = report.headline.outcome;
   Document page, body;
   page.headline(verdict_word(report), bounded(report.headline.sentence));
   // A witness's sentences mostly retell its operations, unless they explain a cycle.
@@ -208,6 +212,9 @@ Document run_document(const Report& report) {
   Document page, body;
   page.headline(verdict_word(report), bounded(report.headline.sentence));
   put_sentences(report, body, kAll);
+  std::vector<std::string> titles;
+  for (const Failure& failure : failures_of(report)) titles.push_back(failure.symptoms.front().title());
+  body.list("failures", titles);
   put_witness(report, body.in(report::kLong), kAll);
   put_witness(report, body.in(report::kMarkdown), kOperationsInMarkdown);
   put_outage(report, body.in(report::kEverywhere), 30);

@@ -76,6 +76,30 @@ TEST_F(TerminalOutput, ASuiteNamesRoundsAndRunFoldersAfterItsTestCases) {
                 HasSubstr("Z-" + std::string(test_case.text_or("id", "")) + "-"));
 }
 
+TEST_F(TerminalOutput, ACertificateFitsOneScreenAndStandsForItsFirstFailure) {
+  const auto certify = [&](const std::string& more) {
+    Launch launch{
+        .argv = {
+            "/bin/sh", "-c",
+            R"(COLUMNS=80 exec "$0" certify --backend sim --seed 1 --fail-fast --case failovers )" +
+                more,
+            bin_dir() + "/assay"}};
+    launch.folder = path("");
+    const Ended ended = run(launch);
+    size_t rows = 0;
+    std::istringstream lines(ended.out);
+    for (std::string line; std::getline(lines, line);) rows += line.size() / 81 + 1;
+    EXPECT_LE(rows, 24) << ended.out;
+    return ended.out;
+  };
+  EXPECT_THAT(certify("--out good"), HasSubstr("Faults"));
+  EXPECT_THAT(certify("--out bad --set raft.local-reads=true"),
+              testing::ContainsRegex("^INVALID: .*\n1 failure, .*\nA read returned stale "
+                                     "data.*client p.*Next: assay shrink bad/"));
+  EXPECT_THAT(command("shrink bad/latest --fingerprint stale").err,
+              HasSubstr("expected one of the certificate's (stale-read)"));
+}
+
 TEST_F(TerminalOutput, AComparisonIsShortAndEndsWithTheVerdicts) {
   command(run_ + "--nemesis partition --out good");
   command(stale_run_ + " --out bad");
