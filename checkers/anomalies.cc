@@ -4,6 +4,7 @@
 #include <set>
 
 #include "checkers/history/rules.h"
+#include "checkers/history/vocabulary.h"
 
 namespace assay {
 
