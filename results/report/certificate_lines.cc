@@ -180,8 +180,9 @@ std::string self_check_text(const Certificate& certificate) {
     detected += attempt_passed(cell);
   }
   if (all == 0) return "";
-  return fmt::format("Assay detected {} of {}", detected,
-                     counted(all, "deliberate error", "deliberate errors"));
+  return fmt::format("{} {} detected",
+                     detected == all ? "all" : fmt::format("only {} of", detected),
+                     counted(all, "deliberate error was", "deliberate errors were"));
 }
 
 static std::vector<std::string> failed_action_lines(const Certificate& certificate) {

@@ -95,15 +95,14 @@ void add_failures(const Certificate& certificate, Document& page) {
     const FailureStory story =
         i < certificate.stories.size() ? certificate.stories[i] : FailureStory{};
     Document text, card;
-    const bool is_retold = i == 0 && failure.example.is_crash() && story.facts.size() > 1;
-    text.in(is_retold ? kDetails : kEverywhere)
-        .paragraph(story.witness.empty() ? failure.example.witness : story.witness);
+    text.paragraph(story.witness.empty() ? failure.example.witness : story.witness);
     text.in(i == 0 ? kEverywhere : kDetails).facts(story.events, "facts events");
     for (const auto& [forms, max] : {std::pair{kShort, size_t{1}}, {kDetails, kListedInDetail}}) {
       const bool is_brief = forms == kShort && i > 0;
       Rows rows = is_brief ? Rows() : story.facts;
-      if (is_brief && failure.example.is_crash() && story.facts.size() > 1)
-        rows.push_back({Line("logged"), story.facts.back().back()});
+      // The witness and the timeline have told the rest of a crash.
+      if (forms == kShort && failure.example.is_crash() && story.facts.size() > 1)
+        rows.assign(story.facts.begin() + 1, story.facts.end());
       for (Row& row : rows) row[0] = capitalised(row[0].text());
       const Rows facts = failure_facts(certificate, failure, max);
       rows.insert(rows.end(), is_brief ? facts.end() - 2 : facts.begin(), facts.end());

@@ -33,8 +33,9 @@ Anomaly extent_of(const Report& report, Harm harm) {
 }
 
 // The last fault in force meanwhile, or else the last one on the nodes involved. A write is lost
-// long before a read shows it, so there the first crash counts.
-const FaultInterval* telling_fault(const Report& report, const Symptom& symptom) {
+// long before a read shows it, so there the first crash counts. `others` were in force meanwhile
+// too.
+const FaultInterval* telling_fault(const Report& report, const Symptom& symptom, int64_t& others) {
   const Anomaly extent = extent_of(report, symptom.harm);
   const auto is_involved = [&](Symbol node) {
     return extent.nodes.empty() || std::ranges::count(extent.nodes, node.text()) > 0;
@@ -50,6 +51,7 @@ const FaultInterval* telling_fault(const Report& report, const Symptom& symptom)
       earlier = &fault;
   }
   if (meanwhile.empty()) return symptom.harm == Harm::kRestore ? nullptr : earlier;
+  others = std::ssize(meanwhile) - 1;
   if (symptom.harm != Harm::kLostWrite && symptom.harm != Harm::kList) return meanwhile.back();
   const auto crash = std::ranges::find_if(meanwhile, [](const FaultInterval* fault) {
     return fault->effect == FaultEffect::kPowerLoss || fault->effect == FaultEffect::kCrash;
@@ -105,11 +107,12 @@ FailureStory story_of(const Report& report, const Failure& failure) {
   FailureStory story{.witness =
                          shortened(has_lines ? worst.witness->lines[0] : worst.reason, kQuotedMax)};
   std::multimap<Nanos, std::string> events;
-  if (failure.needs_no_fault) {
+  if (int64_t others = 0; failure.needs_no_fault) {
     story.after = ", without any fault";
-  } else if (const FaultInterval* fault = story::telling_fault(report, symptom)) {
+  } else if (const FaultInterval* fault = story::telling_fault(report, symptom, others)) {
     const std::string clause = fault_clause(report.history.header(), *fault);
     story.after = " after " + clause;
+    if (others > 0) story.after += ", among " + counted(others + 1, "fault", "faults");
     // Between its request and its confirmation, a node may still have answered.
     const Nanos begin = fault->begin == kNever ? fault->asked : fault->begin;
     events.emplace(begin, clause + (fault->end == kNever

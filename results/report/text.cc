@@ -129,7 +129,7 @@ Document summary_of_failures(const Report& run, const std::vector<Failure>& fail
   const report::FailureStory story = report::story_of(report, failures.front());
   Document page, body;
   page.headline(verdict_word(report), symptom.headline(story.after));
-  if (symptom.harm != Harm::kCrash || story.facts.empty()) body.paragraph(bounded(report.headline.sentence));
+  body.paragraph(bounded(report.headline.sentence));
   const bool by_rows = !report.witness_operations.empty() && report.witness.verdict->witness->cycle.empty() &&
                        !is_api_call(report.witness_operations.back().f());
   put_sentences(report, body, by_rows || symptom.harm == Harm::kCrash ? 0 : 4);

@@ -96,7 +96,8 @@ TEST_F(Nights, TheMergeOfShardsReplacesADamagedState) {
   expect_exit(0, fmt::format("merge {} {} --state s.json -o m", folder("a"), folder("b")));
   expect_exit(0, "verify --backend sim --profile p.json m");
   EXPECT_EQ(text_of_file(path("s.json.damaged")), "{");
-  EXPECT_THAT(night(0, "c", "--state s.json").err, HasSubstr("test cases: 5 in all nights, 0 new"));
+  EXPECT_THAT(night(0, "c", "--state s.json -v").err,
+              HasSubstr("test cases: 5 in all nights, 0 new"));
 }
 
 TEST_F(Nights, OneCaseIsNoCertificateOfItsProfile) {

@@ -88,7 +88,7 @@ TEST_F(Gate, ComparesDurationsAndTheRateByValue) {
 }
 
 TEST_F(Gate, IfStrictRefusesAPassWithAReservation) {
-  EXPECT_THAT(certify(0, ""), HasSubstr("and all were detected"));
+  EXPECT_THAT(certify(0, ""), testing::ContainsRegex("all [0-9]+ deliberate errors were detected"));
   gate(0, "--strict");
   rewrite("c", [](Certificate& certificate) {
     std::ranges::find(certificate.cells, "txn", &CertificateCell::id)

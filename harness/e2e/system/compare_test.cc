@@ -92,7 +92,7 @@ TEST_F(CompareCommand, RequirementsDecideTheExitCodeOfRunsAndOfTheirComparison) 
   EXPECT_EQ(run_memory("c", "5000", "p99<soon"), 254);
   const Ended ended = command({"compare", "a", "b=b/latest"});
   EXPECT_EQ(ended.code, 0) << ended.err;
-  EXPECT_THAT(ended.out, testing::HasSubstr("Unequal conditions: rate: 4000 for a; 5000 for b"));
+  EXPECT_THAT(ended.out, testing::HasSubstr("Unequal conditions  rate: 4000 for a; 5000 for b"));
   EXPECT_EQ(command({"compare", "a", "b", "--require", "memory<1G"}).code, 5);
 }
 

@@ -58,7 +58,7 @@ TEST_F(DiskRun, AStoreThatRewritesInPlaceLosesItsState) {
   const Ended ended = run_store("truncate", {"--nemesis", "power-loss", "--min-faults", "40"});
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
   EXPECT_THAT(latest("history.jsonl"), testing::HasSubstr("its truncation survived"));
-  EXPECT_THAT(ended.out, testing::HasSubstr("power-loss.filesystem=ext4"));
+  EXPECT_THAT(latest("summary.md"), testing::HasSubstr("power-loss.filesystem=ext4"));
 }
 
 TEST_F(DiskRun, AGroupCommitMustNotCountWritesDuringItsSync) {

@@ -20,9 +20,10 @@ struct FlawedCase {
   const char* pattern;  // in the output
 };
 
-const std::string kCertifyFlawed = "certify --control-time=0 --target=./s.json ";
+const std::string kCertifyFlawed = "certify -v --control-time=0 --target=./s.json ";
 const std::string kCertifyAction =
-    "certify --control-time=0 --target=./actions.json --profile=./short-cover.json --case=cover.";
+    "certify -v --control-time=0 --target=./actions.json --profile=./short-cover.json "
+    "--case=cover.";
 const std::string kRunFlawed = "run --nodes=3 --rate=150 ";
 const std::string kRunTask =
     "run --nodes=1 --rate=150 --time-limit=3s --sequences=none --target=./tasks.json --nemesis=";
@@ -109,8 +110,8 @@ const FlawedCase kSlowFlaws[] = {
     {"LoudShutdown",
      kRunFlawed + "--target=./s.json --time-limit=3s --nemesis=restart:all --set=s.flaw=loud-stop",
      0, "VALID"},
-    {"UntestedBackup", "certify --target=./actions.json --profile=./tiny.json", 0,
-     "VALID: [^\n]*untested: operation delete[^\n]*action backup"},
+    {"UntestedBackup", "certify -v --target=./actions.json --profile=./tiny.json", 0,
+     "In full[^\n]*untested: operation delete[^\n]*action backup"},
     {"UnreadableKeys", kCertifyFlawed + "--profile=./restart.json --set=s.flaw=unreadable", 3,
      "BLOCKED +Commit before"},
     {"DeafReplica", kCertifyFlawed + "--profile=./tiny.json --set=s.flaw=deaf", 3,

@@ -70,8 +70,8 @@ serve(W))");
   EXPECT_THAT(expect_exit(1, {"try", "./one.json"}),
               testing::HasSubstr("the model's read returns"));
   const std::string said = expect_exit(1, {"certify", "--control-time=0", "--target", "./one.json",
-                                           "--profile", "p.json", "--out", "c"});
-  EXPECT_THAT(said, testing::ContainsRegex("\nVALID +Workload: right"));
+                                           "--profile", "p.json", "--out", "c", "-v"});
+  EXPECT_THAT(said, testing::ContainsRegex("\n +VALID +Workload: right"));
   EXPECT_THAT(said, testing::HasSubstr("the store violates workload/wrong"));
   expect_exit(0, {"run", "--target", "./one.json", "--nemesis", "none", "--time-limit", "1s"});
 
