@@ -226,9 +226,11 @@ class SuiteRunner {
     }
     if (attempt.outcome() == RunOutcome::kInterrupted) {
       if (is_past_limit() && options_.attempts_max > 1)
-        show(fmt::format(
-            "{}: stopped at the limit after {}; it counts as not run, and the store may be stuck",
-            test_case.id, format_point(attempt.took)));
+        show(fmt::format("{}: stopped at the limit after {}; it counts as not run{}", test_case.id,
+                         format_point(attempt.took),
+                         attempt.took > least_duration(test_case.spec) * 2 + kSilenceMax
+                             ? ", and the store may be stuck"
+                             : ""));
       if (!stopping() && executor_.now() <= options_.deadline) count_done(attempt.test_case);
       return;
     }
