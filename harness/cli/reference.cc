@@ -169,10 +169,9 @@ std::string workloads() {
 
 std::string terms() {
   std::string page = head("Glossary", "`assay explain TERM` says more about each of these terms.");
-  page += "\n| term | also called | meaning |\n|---|---|---|\n";
+  page += "\n| term | meaning |\n|---|---|\n";
   for (const GlossaryEntry& entry : glossary())
-    page += fmt::format("| {} | {} | {} |\n", entry.name, fmt::join(entry.aliases, ", "),
-                        report::markdown_text(entry.first_sentence()));
+    page += fmt::format("| {} | {} |\n", entry.name, report::markdown_text(entry.first_sentence()));
   return page;
 }
 
