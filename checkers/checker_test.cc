@@ -112,7 +112,7 @@ TEST(CheckHistory, ARunThatWasCutShortIsAtBestUnknown) {
       {R"(observer info phase {"phase":"end"})", Word::kValid, ""},
       {R"(observer info phase {"phase":"end","why":"cut off at its deadline"})", Word::kUnknown,
        "cut off at its deadline"},
-      {R"(observer info phase {"phase":"final"})", Word::kUnknown, "the driver may have been killed"},
+      {R"(observer info phase {"phase":"final"})", Word::kUnknown, "Assay may have been killed"},
   };
   for (const auto& row : rows) {
     const History history = history_of(R"(observer info phase {"phase":"load"})"
@@ -132,7 +132,7 @@ TEST(CheckHistory, ARunWhoseDriverDiedBeforeTheLoadIsUnknown) {
   const auto verdict = check_history(history, {}, Budget{});
   ASSERT_TRUE(verdict);
   EXPECT_EQ(verdict->word(), Word::kUnknown);
-  EXPECT_THAT(verdict->reason, HasSubstr("the driver may have been killed"));
+  EXPECT_THAT(verdict->reason, HasSubstr("Assay may have been killed"));
 }
 
 TEST(CheckHistory, InWhichNothingWasObservedIsVacuous) {

@@ -188,7 +188,7 @@ PrecedingEpisode context_among(const std::vector<RecordedEpisode>& episodes, con
   }
   if (found == nullptr) return {};
   const Op& line = found->begin->op;
-  return {fmt::format("in the {} episode ({}, from {}), {}",
+  return {fmt::format("in the {} scenario ({}, from {}), {}",
                       anomaly.end == kNever ? "run's last" : "preceding",
                       line.value.text_or("name", "unnamed"), format_point(line.time),
                       faults_until(*found, anomaly.end)),

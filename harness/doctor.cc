@@ -133,7 +133,7 @@ Prerequisite tools(const Facts& facts) {
 Prerequisite targets(const Facts& facts) {
   constexpr std::pair<const char*, const char*> kPrograms[] = {{"etcd", "etcd-server"},
                                                                {"redis-server", "redis-server"}};
-  std::string have = "raft (bundled)", missing, packages;
+  std::string have = "raft (demo store)", missing, packages;
   for (const auto& [program, package] : kPrograms) {
     const bool there = facts.has("have", program);
     (there ? have : missing) += (there || !missing.empty() ? ", " : "") + std::string(program);
@@ -155,7 +155,7 @@ Prerequisite clock_difference(const HostClock& clock) {
                                     " this machine's, to within " + in_ms(clock.error)};
   if (size > kFarOff) {
     found.outcome = Outcome::kNote;
-    found.remedy = "synchronise the clock (chrony, systemd-timesyncd): Assay uses only the driver's clock, "
+    found.remedy = "synchronise the clock (chrony, systemd-timesyncd): Assay uses only the control node's clock, "
                    "but the store may depend on this one";
   }
   return found;

@@ -140,7 +140,7 @@ Result<History> keyed_by_field(const History& history, const std::string& field)
   for (size_t id = 0; id < history.size(); ++id)
     if (member_at(history[id].argument(), field).is_null())
       return history.error_at(
-          history[id], fmt::format("expected the member {:?} of --key-field, found {:.100}", field,
+          history[id], fmt::format("expected the field {:?} of --key-field, found {:.100}", field,
                                    history[id].argument().to_json()));
   return with_changed_calls(history,
                             [&](Op& call) { call.key = key_named(member_at(call.value, field)); });

@@ -83,7 +83,7 @@ std::string bottleneck_note(const CpuLoad& cpu) {
         cpu.shared_cores);
   if (cpu.driver > 0.85)
     return fmt::format(
-        "the driver was the bottleneck ({:.0f}% of its one core), so the store may be faster",
+        "Assay was the bottleneck ({:.0f}% of its one core), so the store may be faster",
         100 * cpu.driver);
   if (cpu.client_programs > cpu.servers && (machine_busy || cpu.client_programs > 0.85))
     return fmt::format(
@@ -92,7 +92,8 @@ std::string bottleneck_note(const CpuLoad& cpu) {
         cpu.client_programs, cpu.servers);
   if (machine_busy && harness > cpu.servers / 4)
     return fmt::format(
-        "driver and clients took {:.1f} of the {} cores that they shared with the servers, so the "
+        "Assay and its clients took {:.1f} of the {} cores that they shared with the servers, so "
+        "the "
         "store may be faster with --hosts",
         harness, cpu.shared_cores);
   return "";

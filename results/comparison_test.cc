@@ -146,9 +146,9 @@ TEST(ComparisonForms, ShowTheViolationBesideTheSpeed) {
   for (const auto render : {long_form, comparison_markdown, comparison_html}) {
     const std::string text = render(sample::comparison());
     for (const char* part : {"INVALID", "Stale read", "4.00x", "within noise", "not measured",
-                             "MISSED", "the driver was the bottleneck"})
+                             "MISSED", "Assay was the bottleneck"})
       EXPECT_THAT(text, HasSubstr(part));
-    EXPECT_LT(text.find("INVALID"), text.find("The specs differ"));
+    EXPECT_LT(text.find("INVALID"), text.find("The run files differ"));
   }
 }
 

@@ -10,21 +10,21 @@ namespace assay {
 namespace {
 
 constexpr MetricInfo kMetricTable[] = {
-    {Metric::kThroughput, "throughput", MetricUnit::kPerSecond, 1},
-    {Metric::kP50, "p50", MetricUnit::kSeconds, 1e-5, 0.5},
-    {Metric::kP90, "p90", MetricUnit::kSeconds, 1e-5, 0.9},
-    {Metric::kP99, "p99", MetricUnit::kSeconds, 1e-5, 0.99},
-    {Metric::kP999, "p99.9", MetricUnit::kSeconds, 1e-5, 0.999},
-    {Metric::kErrors, "errors", MetricUnit::kPercent, 0.5},
-    {Metric::kWriteGap, "write-gap", MetricUnit::kSeconds, 0.025},
-    {Metric::kLostWrites, "lost-writes", MetricUnit::kCount, 0.1},
-    {Metric::kStaleness, "staleness", MetricUnit::kSeconds, 1e-3},
-    {Metric::kCpuPerOp, "cpu-per-op", MetricUnit::kSeconds, 1e-7},
-    {Metric::kMemory, "memory", MetricUnit::kBytes, 1 << 20},
-    {Metric::kGrowth, "growth", MetricUnit::kCount, 0.1},
-    {Metric::kDisk, "disk", MetricUnit::kBytes, 1 << 16},
-    {Metric::kRestart, "restart", MetricUnit::kSeconds, 0.01},
-    {Metric::kCatchUp, "catch-up", MetricUnit::kSeconds, 0.2}};
+    {Metric::kThroughput, "throughput", "requests per second", MetricUnit::kPerSecond, 1},
+    {Metric::kP50, "p50", "median latency", MetricUnit::kSeconds, 1e-5, 0.5},
+    {Metric::kP90, "p90", "90th percentile latency", MetricUnit::kSeconds, 1e-5, 0.9},
+    {Metric::kP99, "p99", "99th percentile latency", MetricUnit::kSeconds, 1e-5, 0.99},
+    {Metric::kP999, "p99.9", "99.9th percentile latency", MetricUnit::kSeconds, 1e-5, 0.999},
+    {Metric::kErrors, "errors", "failed requests", MetricUnit::kPercent, 0.5},
+    {Metric::kWriteGap, "write-gap", "longest time without a write", MetricUnit::kSeconds, 0.025},
+    {Metric::kLostWrites, "lost-writes", "lost writes", MetricUnit::kCount, 0.1},
+    {Metric::kStaleness, "staleness", "age of stale reads", MetricUnit::kSeconds, 1e-3},
+    {Metric::kCpuPerOp, "cpu-per-op", "CPU per request", MetricUnit::kSeconds, 1e-7},
+    {Metric::kMemory, "memory", "memory", MetricUnit::kBytes, 1 << 20},
+    {Metric::kGrowth, "growth", "resources that keep growing", MetricUnit::kCount, 0.1},
+    {Metric::kDisk, "disk", "disk space", MetricUnit::kBytes, 1 << 16},
+    {Metric::kRestart, "restart", "time to restart", MetricUnit::kSeconds, 0.01},
+    {Metric::kCatchUp, "catch-up", "time to catch up", MetricUnit::kSeconds, 0.2}};
 
 // Saturated and fixed-rate runs are never pooled.
 Repetition prefer_saturation(Repetition runs, bool saturated) {
@@ -116,6 +116,14 @@ const MetricInfo& metric_info(Metric metric) {
 
 std::string FigureId::name() const {
   return fmt::format("{}{}{}", metric_info(metric).name, scope.empty() ? "" : "@", scope);
+}
+
+std::string FigureId::plain_name() const {
+  const std::string text(metric_info(metric).plain_name);
+  if (scope.empty()) return text;
+  if (scope == kScopeReads || scope == kScopeWrites) return text + " of " + scope;
+  if (scope == kScopeSaturated) return text + " at full load";
+  return text + (scope == kScopeLeader ? ", leader hit" : " under " + scope);
 }
 
 bool names_fault_kind(const FigureId& figure) {

@@ -30,7 +30,7 @@ enum class MetricUnit { kPerSecond, kSeconds, kPercent, kCount, kBytes };
 
 struct MetricInfo {
   Metric metric;
-  std::string_view name;
+  std::string_view name, plain_name;
   MetricUnit unit;
   double resolution;    // smaller values and differences mean nothing
   double quantile = 0;  // of a latency
@@ -52,7 +52,8 @@ struct FigureId {
   Metric metric = Metric::kThroughput;
   std::string scope;  // empty: requests while healthy, write gaps of any fault
 
-  std::string name() const;  // "write-gap@kill"
+  std::string name() const;        // "write-gap@kill"
+  std::string plain_name() const;  // "longest time without a write, under kill"
 };
 bool names_fault_kind(const FigureId& figure);
 

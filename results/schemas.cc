@@ -136,7 +136,7 @@ constexpr std::string_view kVerdict = R"json({
                          "nodes": {"type": "array", "items": {"type": "string"}},
                          "in_list": {"type": "boolean"}}
         }},
-        "exercised": {"title": "the items of a certificate's inventory that the run tested", "type": "array", "items": {"type": "string"}},
+        "exercised": {"title": "the items of a certificate's test plan that the run tested", "type": "array", "items": {"type": "string"}},
         "faults": {"title": "what the faults of each kind did", "type": "array", "items": {
           "type": "object", "required": ["kind", "effect", "took_effect", "healed"]
         }},
@@ -249,7 +249,7 @@ constexpr std::string_view kHistoryHeader = R"json({
     "faults": {"type": "array", "items": {"type": "string"}},
     "protocol": {"type": "string"},
     "open_loop": {"type": "boolean"},
-    "configured_items": {"title": "the items of an inventory that the run tests by its settings alone", "type": "array", "items": {"type": "string"}},
+    "configured_items": {"title": "the items of a test plan that the run tests by its settings alone", "type": "array", "items": {"type": "string"}},
     "own_faults": {"type": "array", "items": {"type": "string"}},
     "fault_traits": {
       "title": "by kind, for every fault that the run can inject",
@@ -425,7 +425,7 @@ constexpr std::string_view kResult = R"json({
 
 constexpr std::string_view kCertificate = R"json({
   "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "certificate.json: the verdict of a test suite for each clause",
+  "title": "certificate.json: the verdict of a test suite for each guarantee",
   "type": "object",
   "required": ["format", "version", "word", "sentence", "target", "profile", "contract", "seed", "clauses", "cells"],
   "properties": {
@@ -456,7 +456,7 @@ constexpr std::string_view kCertificate = R"json({
     "warnings": {"title": "failures under faults beyond the store's claims", "type": "array",
                  "items": {"type": "object", "required": ["cell", "fingerprint", "witness"]}},
     "pages": {"title": "the hash of each page", "type": "object", "additionalProperties": {"type": "string"}},
-    "digest": {"title": "the hash of all other members; it reveals edits, but is no signature", "type": "string"},
+    "digest": {"title": "the hash of all other fields; it reveals edits, but is no signature", "type": "string"},
     "sentence": {"type": "string"},
     "target": {"type": "string"},
     "profile": {"type": "string"},
@@ -538,7 +538,7 @@ constexpr std::string_view kCertificateCell = R"json({
     "target": {"type": "string"},
     "workload": {"type": "string"},
     "faults": {"type": "string"},
-    "canary_of": {"title": "for a negative control: the clause that it must violate", "type": "string"},
+    "canary_of": {"title": "for a negative control: the guarantee that it must violate", "type": "string"},
     "token_kind": {"type": "string"},
     "word": {"title": "verdict", "enum": ["valid", "invalid", "unknown", "vacuous", "blocked", "failed", "not played"]},
     "reason": {"type": "string"},
@@ -560,7 +560,7 @@ constexpr std::string_view kCertificateCell = R"json({
     "nodes": {"type": "integer"},
     "elapsed_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000000},
     "took_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000000},
-    "cpu_ms": {"title": "of the run's processes on the driver's machine", "type": "integer", "minimum": 0, "maximum": 1000000000000},
+    "cpu_ms": {"title": "of the run's processes on the control node", "type": "integer", "minimum": 0, "maximum": 1000000000000},
     "fingerprints": {"type": "array", "items": {"type": "string"}},
     "fully_checked": {"type": "boolean"},
     "evidence": {"title": "what the assessment takes from this run", "type": "object", "required": ["completion"]},
@@ -674,7 +674,7 @@ const std::vector<Schema>& all_schemas() {
       {"index", "a line of index.jsonl: one finished run", kIndex},
       {"history-header", "the first line of history.jsonl", kHistoryHeader},
       {"history-line", "a line of history.jsonl after the header", kHistoryLine},
-      {"certificate", "certificate.json: what `assay certify` found, clause by clause", kCertificate},
+      {"certificate", "certificate.json: what `assay certify` found, for each guarantee", kCertificate},
       {"certificate-cell", "a line of cells.jsonl: one attempt at a test case", kCertificateCell},
       {"certify", "certify.json: the options of a certification", kRequest},
       {"comparison", "comparison.json: targets side by side", comparison_schema()},

@@ -25,7 +25,7 @@ constexpr const char* kPrunedMarker = "pruned";
 constexpr std::string_view kPrunedReport =
     "<!doctype html><html lang=\"en\"><title>Pruned run</title><p>This run was valid. Its history, "
     "logs and report were pruned to save disk space. Its <a href=\"verdict.json\">verdict</a> and "
-    "<a href=\"spec.json\">spec</a> remain.</p></html>\n";
+    "<a href=\"spec.json\">run file</a> remain.</p></html>\n";
 
 std::string sanitised(std::string_view part, size_t max = kPartMax) {
   std::string out;

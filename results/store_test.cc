@@ -156,13 +156,13 @@ TEST(Store, MissingAndMalformedFilesOfARunGiveOneClearLine) {
             "cannot read " + folder.spec_path() + ": No such file or directory");
   ASSERT_TRUE(folder.write("verdict.json", "{\n\"format\": 3}").ok());
   EXPECT_EQ(folder.read_verdict().error().message,
-            folder.verdict_path() + ":1:1: expected a member \"version\", found none");
+            folder.verdict_path() + ":1:1: expected a field \"version\", found none");
   ASSERT_TRUE(folder.write("verdict.json", "").ok());
   EXPECT_THAT(folder.read_verdict().error().message,
               HasSubstr(folder.verdict_path() + ":1:1: not JSON"));
   ASSERT_TRUE(folder.write("spec.json", "{\"targt\": 1}").ok());
   EXPECT_EQ(folder.read_spec().error().message,
-            folder.spec_path() + ":1:2: unknown member \"targt\"");
+            folder.spec_path() + ":1:2: unknown field \"targt\"");
 }
 
 TEST(Store, AFolderThatCannotBeMadeSaysWhy) {
@@ -220,7 +220,7 @@ TEST(Store, ADamagedLineOfTheIndexCostsOnlyItself) {
   EXPECT_EQ(index->lines, (std::vector{line_of(1), line_of(2)}));
   ASSERT_EQ(index->warnings.size(), 2u);
   EXPECT_THAT(index->warnings[0], HasSubstr("index.jsonl:2:20: not JSON"));
-  EXPECT_THAT(index->warnings[1], HasSubstr("index.jsonl:4:1: expected a member"));
+  EXPECT_THAT(index->warnings[1], HasSubstr("index.jsonl:4:1: expected a field"));
 }
 
 }  // namespace

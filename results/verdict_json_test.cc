@@ -128,7 +128,7 @@ TEST(VerdictJson, AMalformedFileGivesOneClearLine) {
   const Broken kBroken[] = {
       {"\"version\": 1", "\"version\": 2", "verdict.json:3:14: version: expected 1, found 2"},
       {"\"word\": \"invalid\"", "\"word\": \"wrong\"", "children.0.word: expected valid"},
-      {"\"word\": \"invalid\"", "\"world\": \"x\"", "expected a member \"word\", found none"},
+      {"\"word\": \"invalid\"", "\"world\": \"x\"", "expected a field \"word\", found none"},
       {"assay-verdict", "assay-spec", "format: expected assay-verdict, found \"assay-spec\""},
       {"\"children\": []", "\"children\": [", "not JSON"},
       {"\"operations\": [1]", "\"operations\": [-1]",

@@ -190,7 +190,7 @@ class ScriptWorkload final : public Workload {
  public:
   std::string_view name() const override { return "script"; }
   std::string_view summary() const override {
-    return "runs the steps of the spec's \"script\" in order: operations, faults and waits";
+    return "runs the steps of the run file's \"script\" in order: operations, faults and waits";
   }
   std::vector<Symbol> ops() const override { return {}; }
   bool follows_script() const override { return true; }

@@ -241,7 +241,7 @@ class ScriptParser {
       if (member == "node" || member == "from" || member == "to") {
         if (auto node = read_node(member); !node) return node;
       } else if (member != "sides" && !fault.set.contains(member)) {
-        return wrong(member, "it only in an episode, beside another workload");
+        return wrong(member, "it only in a scenario, beside another workload");
       }
     }
     if (has("from") && fault.from == fault.to) return wrong("to", "another node than \"from\"");
@@ -332,7 +332,7 @@ class ScriptParser {
   Result<void> only(const std::vector<std::string_view>& allowed) const {
     for (const auto& [name, value] : item_->as_object()) {
       if (std::find(allowed.begin(), allowed.end(), name.text()) == allowed.end()) {
-        return input_error("unknown member " + quoted(name.text()) + ": expected one of " +
+        return input_error("unknown field " + quoted(name.text()) + ": expected one of " +
                            listed(allowed, [](std::string_view n) { return std::string(n); }));
       }
     }

@@ -350,7 +350,7 @@ INSTANTIATE_TEST_SUITE_P(
                   "script step 1: unknown f 7: expected one of read, write, cas, delete, add, "
                   "append, txn, watch, list, compact"},
         BadScript{R"([{"on":"n1","f":"read","key":"k","valeu":1}])",
-                  R"(script step 1: unknown member "valeu": expected one of on, f, key, value, )"
+                  R"(script step 1: unknown field "valeu": expected one of on, f, key, value, )"
                   "expected, as, async, until_ok"},
         BadScript{R"([{"f":"read","key":"k"}])", R"(script step 1: missing "on")"},
         BadScript{R"([{"on":"n9","f":"read","key":"k"}])",
@@ -404,7 +404,7 @@ INSTANTIATE_TEST_SUITE_P(
         BadScript{R"([{"nemesis":"split","sides":[["n1"],["n4"]]}])",
                   R"(script step 1: unknown node "n4" in "sides": expected one of n1, n2, n3)"},
         BadScript{R"([{"wait":"answers","for":"1s"}])",
-                  R"(script step 1: expected only the members wait, found "for")"},
+                  R"(script step 1: expected only the fields wait, found "for")"},
         BadScript{R"([{"on":"n1","f":"read","key":"k","until_ok":5}])",
                   R"(script step 1: "until_ok": expected a duration such as "5s", found 5)"},
         BadScript{R"([{"nemesis":"delay","from":"n1","to":"n2"}])",
@@ -417,7 +417,7 @@ INSTANTIATE_TEST_SUITE_P(
         BadScript{R"([{"nemesis":"kill","node":"n4"}])",
                   R"(script step 1: unknown node "n4" in "node": expected one of n1, n2, n3)"},
         BadScript{R"([{"nemesis":"kill","node":"n1","after":"1s"}])",
-                  R"(script step 1: "after": expected it only in an episode, beside another workload, found "1s")"},
+                  R"(script step 1: "after": expected it only in a scenario, beside another workload, found "1s")"},
         BadScript{R"([{"wait":"served"}])",
                   R"(script step 1: "wait": expected one of converged, leader, blocked, answers, found "served")"},
         BadScript{R"([{"wait":"leader","for":5}])",

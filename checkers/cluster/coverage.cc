@@ -106,7 +106,7 @@ void check_goals(const Value& goals, const std::vector<Value>& episodes, Verdict
                          : fmt::format("the run did not reach {}: {}", id->name, why);
     verdict.facts.emplace_back(
         fact::kRemedy, tally.attempted == 0 ? "no `--max-faults`, or a longer `--deadline`"
-                                            : "compare the episode's steps with the nodes' logs");
+                                            : "compare the scenario's steps with the nodes' logs");
     return;
   }
 }
@@ -122,14 +122,15 @@ void add_drawn_episodes(const History& history, const std::vector<Value>& episod
   for (const auto& [pair, times] : pairs)
     if (times == 0) missed.push_back(pair);
   if (!missed.empty())
-    verdict.facts.emplace_back(fact::kNotTested,
-                               fmt::format("fault pairs not reached: {}", fmt::join(missed, ", ")));
+    verdict.facts.emplace_back(
+        fact::kNotTested,
+        fmt::format("combinations of faults not reached: {}", fmt::join(missed, ", ")));
   if (!pairs.empty()) {
-    if (verdict.counts.empty()) verdict.reason = "the run used generated episodes";
+    if (verdict.counts.empty()) verdict.reason = "the run used generated scenarios";
     return;
   }
   const int64_t complete = times_reached(Value::array({kScriptedEpisode}), episodes)[0].second;
-  verdict.reason = fmt::format("episodes of the script that ran as written: {}", complete);
+  verdict.reason = fmt::format("scenarios of the script that ran as written: {}", complete);
   if (complete == 0) verdict.safety = Safety::kVacuous;  // the rule of histories without goals
 }
 
@@ -149,14 +150,14 @@ class Coverage final : public Checker {
  public:
   std::string_view name() const override { return "coverage"; }
   std::string_view summary() const override {
-    return "counts the situations that fault sequences reached; failover and recovery times";
+    return "counts the scenarios that the run reached; failover and recovery times";
   }
   bool applies(const History& history) const override {
     return history.header().raw["sequences"].is_array();
   }
 
   Verdict check(const History& history, const Budget&) const override {
-    Verdict verdict{.name = "coverage", .reason = "the run used no fault sequences"};
+    Verdict verdict{.name = "coverage", .reason = "the run used no named scenarios"};
     if (history.size() == 0) verdict.safety = Safety::kVacuous;
     if (!applies(history)) return verdict;
     note_rate_limit(history, verdict);
@@ -172,10 +173,10 @@ class Coverage final : public Checker {
     add_space(kFailedCallSpace, failed_call_counts(history), verdict);
     add_stalled_functions(history, verdict);
     if (const size_t all = verdict.counts.size(); all > 0)
-      verdict.reason = fmt::format("{} of {} situations reached", all - missed.size(), all);
+      verdict.reason = fmt::format("{} of {} scenarios reached", all - missed.size(), all);
     if (!missed.empty())
-      verdict.facts.emplace_back(
-          fact::kNotTested, fmt::format("situations not reached: {}", fmt::join(missed, ", ")));
+      verdict.facts.emplace_back(fact::kNotTested,
+                                 fmt::format("scenarios not reached: {}", fmt::join(missed, ", ")));
     add_drawn_episodes(history, episodes, verdict);
     if (const Value& goals = history.header().raw[kGoals]; goals.is_object())
       check_goals(goals, episodes, verdict);

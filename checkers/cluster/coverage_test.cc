@@ -21,7 +21,7 @@ TEST(Coverage, CountsOnlyTheSituationsThatWereReached) {
       coverage_checker().check(history_of(script.text(), R"({"sequences":["a","b"]})"), {});
   EXPECT_THAT(verdict.counts, testing::ElementsAre(Pair("a", 2), Pair("b", 0)));
   EXPECT_THAT(verdict.facts,
-              testing::ElementsAre(Pair("not tested", "situations not reached: b"),
+              testing::ElementsAre(Pair("not tested", "scenarios not reached: b"),
                                    Pair("failover time", "median 400 ms, max 400 ms, count 1")));
 }
 

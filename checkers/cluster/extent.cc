@@ -26,7 +26,7 @@ std::string ClusterExtent::text() const {
       sizes.push_back(fmt::format("{}{:.1f} MB {}", megabytes < 0.1 ? "under " : "",
                                   std::max(megabytes, 0.1), what));
   };
-  add(fill_bytes, "of fill");
+  add(fill_bytes, "preloaded");
   add(disk_bytes, "on one node's disk");
   return fmt::format("{} old, with {}{}", format_duration(seconds(age_ms / 1000)),
                      grouped(keys) + " keys",

@@ -15,7 +15,7 @@ struct ClusterExtent {
   // The greatest of each size, and the sum of the restores.
   void merge(const ClusterExtent& other);
   std::string text()
-      const;  // "63 s old, with 20,480 keys (5.2 MB of fill, 31 MB on one node's disk)"
+      const;  // "63 s old, with 20,480 keys (5.2 MB preloaded, 31 MB on one node's disk)"
 };
 
 // As they are named in a certificate, and among the counts of the `stats` checker.

@@ -130,6 +130,11 @@ std::optional<Verdict> check_elections(const std::vector<StatusSample>& samples)
 std::string disagreement(std::map<Symbol, StatusSample> latest, size_t nodes, const ClusterView& view) {
   if (latest.size() < nodes) return "not all members reported after the last heal";
   std::erase_if(latest, [&](const auto& one) { return one.second.reachable() && !view.replicates(one.first); });
+  std::vector<std::string> leaders;
+  for (const auto& [node, sample] : latest)
+    if (sample.role == "leader") leaders.emplace_back(node.text());
+  std::ranges::sort(leaders);
+  if (leaders.size() > 1) return listed(leaders) + " each call themselves leader";
   const StatusSample* head = nullptr;
   for (const auto& [node, sample] : latest) {
     if (!sample.reachable()) return std::string(node.text()) + " does not answer";

@@ -237,7 +237,7 @@ class Audit {
     const Value &pairs = header_.raw[kEpisodePairs], &partners = header_.raw[kPartnerFaults];
     if (!pairs.is_array() || pairs.as_array().empty() || !partners.is_array() || partners.as_array().empty()) return;
     const auto was_injected = [&](const FaultInterval& fault) { return fault.installed && is_partner_fault(header_, fault.kind); };
-    if (std::ranges::none_of(faults_, was_injected)) miss("episodes: no fault met another", "more faults: `--min-faults 20`");
+    if (std::ranges::none_of(faults_, was_injected)) miss("generated scenarios: no two faults overlapped", "more faults: `--min-faults 20`");
   }
 
   void audit_faults(const FaultTally& tally) {

@@ -72,7 +72,7 @@ TEST(NonVacuity, OfTheFaultsThatOnlyMeetOthersOneMustHaveBeenInjected) {
   const auto with_partners = [](const std::string& kinds) {
     return missing(judge_vacuity(good_run(), header(R"(,"pairs":["kill+pause"],"partners":)" + kinds)));
   };
-  EXPECT_THAT(with_partners(R"(["pause"])"), Contains("episodes: no fault met another"));
+  EXPECT_THAT(with_partners(R"(["pause"])"), Contains("generated scenarios: no two faults overlapped"));
   EXPECT_THAT(with_partners(R"(["pause","kill"])"), IsEmpty());
 }
 

@@ -32,6 +32,14 @@ std::vector<KeyMismatch> mismatches_in(const Value& rows) {
   return all;
 }
 
+std::vector<CopyStep> steps_in(const Value& list) {
+  std::vector<CopyStep> steps;
+  if (list.is_array())
+    for (const Value& step : list.as_array())
+      steps.push_back({Nanos{step.int_or("time", 0)}, std::string(step.text_or("text", ""))});
+  return steps;
+}
+
 }  // namespace
 
 std::string_view to_string(CopyKind kind) { return kCopyKinds[static_cast<size_t>(kind)]; }
@@ -70,6 +78,10 @@ Value to_value(const CopyCheck& check) {
                         {Symbol("mismatches"), Value::array(std::move(mismatches))}};
   if (check.in_list) members.emplace_back(Symbol("in_list"), true);
   if (check.is_returned) members.emplace_back(Symbol("returned"), true);
+  Value::Array steps;
+  for (const auto& [time, text] : check.steps)
+    steps.push_back(Value::object({{Symbol("time"), time.count}, {Symbol("text"), text}}));
+  if (!steps.empty()) members.emplace_back(Symbol("steps"), Value::array(std::move(steps)));
   return Value::object(std::move(members));
 }
 
@@ -106,7 +118,8 @@ std::vector<CopyCheck> copy_checks(const History& history) {
                         std::string(value.text_or("text", "")),
                         std::min(line.time, Nanos{std::max<int64_t>(0, value.int_or("since", 0))}),
                         line.time, mismatches_in(value["mismatches"]),
-                        value.bool_or("in_list", false), value.bool_or("returned", false)});
+                        value.bool_or("in_list", false), value.bool_or("returned", false),
+                        steps_in(value["steps"])});
   return checks;
 }
 

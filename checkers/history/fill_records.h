@@ -68,6 +68,12 @@ struct KeyMismatch {
   std::string text;
 };
 
+// What led to a wrong restore: a change of its first wrong key, the backup or the restore.
+struct CopyStep {
+  Nanos time;
+  std::string text;
+};
+
 // The result of reading the fill from the nodes, a view or a restored backup.
 struct CopyCheck {
   CopyKind kind = CopyKind::kKeys;
@@ -79,6 +85,7 @@ struct CopyCheck {
   std::vector<KeyMismatch> mismatches;  // on which its flaw rests
   // Of the first mismatch: a list gave it, and another answer for its key was right.
   bool in_list = false, is_returned = false;
+  std::vector<CopyStep> steps;  // in order; the restore is the last
 };
 
 Value to_value(const FillSize& size);

@@ -95,7 +95,7 @@ class Validator {
     if (!document.is_object()) return std::nullopt;
     for (const Value& name : names.as_array()) {
       if (member(document, name.as_text()) == nullptr) {
-        return wrong("expected a member \"" + std::string(name.as_text()) + "\", found none");
+        return wrong("expected a field \"" + std::string(name.as_text()) + "\", found none");
       }
     }
     return std::nullopt;
@@ -117,7 +117,7 @@ class Validator {
       if (properties != nullptr && member(*properties, name.text()) != nullptr) continue;
       if (rule.is_bool() && rule.as_bool()) continue;
       if (rule.is_bool()) {
-        Violation violation{path_, true, "unknown member \"" + std::string(name.text()) + "\""};
+        Violation violation{path_, true, "unknown field \"" + std::string(name.text()) + "\""};
         violation.path.emplace_back(name.text());
         return violation;
       }

@@ -24,7 +24,7 @@ std::span<const OptionRoleInfo> all_option_roles() {
       {kSmallStorage, "small-storage",
        "a few megabytes of data exceed its buffers, files, shards and retention"},
       {kBoundedHistory, "bounded-history",
-       "old revisions and logs are soon discarded; every soak has this tuning"},
+       "old revisions and logs are soon discarded; every soak has this preset"},
   };
   return kRoles;
 }

@@ -50,4 +50,8 @@ class SettingsReader {
   std::optional<Error> mistake_;
 };
 
+// The value of an option that the seed picks. The first spelling is the released default.
+inline constexpr const char* kDrawn = "drawn";
+inline bool asks_for_random(std::string_view value) { return value == kDrawn || value == "random"; }
+
 }  // namespace assay

@@ -108,7 +108,7 @@ std::string ended_early(const History& history) {
   });
   // A run tells how long its load was to be; other histories have no phases.
   if (!has_phases && timing_of(history.header()).load == Nanos{}) return "";
-  return why ? *why : "the history has no end marker; the driver may have been killed";
+  return why ? *why : "the history has no end marker; Assay may have been killed";
 }
 
 bool failed_fast(const History& history) {

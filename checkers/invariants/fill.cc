@@ -119,7 +119,7 @@ class FillChecker final : public Checker {
  public:
   std::string_view name() const override { return "fill"; }
   std::string_view summary() const override {
-    return "the nodes, the views and restored backups hold every key of the fill";
+    return "the nodes, the views and restored backups hold every preloaded key";
   }
   bool applies(const History& history) const override { return fill_size(history).has_value(); }
 
@@ -134,7 +134,7 @@ class FillChecker final : public Checker {
     count_the_rest(errors, size.backups,
                    std::ranges::count(checks, CopyKind::kRestore, &CopyCheck::kind), verdict);
     if (!size.stalled.empty() && has_segment_rules(history.header())) {
-      verdict.facts.emplace_back(fact::kRootCause, "the store stopped accepting the fill");
+      verdict.facts.emplace_back(fact::kRootCause, "the store stopped accepting preloaded keys");
       verdict.facts.emplace_back(fact::kRemedy, kIfFull);
     }
     for (CopyCheck& check : checks) {
@@ -156,13 +156,13 @@ class FillChecker final : public Checker {
     if (verdict.word() != Word::kValid) return verdict;
     if (!size.stalled.empty())
       nothing_judged(
-          "the fill stopped after " + std::to_string(size.keys) + " keys: " + size.stalled,
-          "the rest of the fill", kIfFull, verdict);
+          "preloading stopped after " + std::to_string(size.keys) + " keys: " + size.stalled,
+          "the rest of the preloaded keys", kIfFull, verdict);
     if (!size.load_error.empty())
       nothing_judged("no load succeeded: " + size.load_error, "a successful load",
                      "read `nodes/*/client.log`", verdict);
     if (!rules.contains(CopyKind::kKeys))
-      nothing_judged("the fill was not read back", "a sweep of the fill",
+      nothing_judged("the preloaded keys were not read back", "a full scan of the preloaded keys",
                      "a run that reaches its end", verdict);
     return verdict;
   }

@@ -26,6 +26,10 @@ class FillLedger {
   struct Window {
     Nanos begin, end;  // both included
   };
+  struct Change {
+    FillVersion version;
+    Window request;
+  };
   struct Entry {
     FillVersion version = kAbsentVersion;  // the last acknowledged
     FillVersion issued = 0;
@@ -55,14 +59,11 @@ class FillLedger {
   void begin_log() { logs_all_ = true; }
   bool was_current(FillKey key, FillVersion version, Window during) const;
   std::vector<FillVersion> versions(FillKey key, Window during = {kNever, kNever}) const;
+  std::span<const Change> log_of(FillKey key) const { return changes_of(log_, key); }
   // `copy` has a version of each key that was current during that time.
   std::optional<Tear> find_tear(std::span<const FillVersion> copy, Window during) const;
 
  private:
-  struct Change {
-    FillVersion version;
-    Window request;
-  };
   using Changes = std::unordered_map<FillKey, std::vector<Change>>;
 
   static std::span<const Change> changes_of(const Changes& changes, FillKey key);

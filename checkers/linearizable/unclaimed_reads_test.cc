@@ -273,7 +273,7 @@ TEST(UnclaimedReads, WhereNothingCouldBeEditedTheVerdictSaysSo) {
   )");
   ASSERT_EQ(verdict.safety, Safety::kValid) << verdict.reason;
   EXPECT_THAT(verdict.facts, Contains(Pair(std::string(fact::kCouldHaveBeenCaught),
-                                           HasSubstr("no anomaly could be injected into the writes"))));
+                                           HasSubstr("no deliberate error could be put into the writes"))));
 }
 
 // A register whose reads find any value that it has ever had; three clients that overlap, outcomes

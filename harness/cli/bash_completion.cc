@@ -24,7 +24,8 @@ _{0}() {{
   case $command in
 {1}  esac
   if [[ $current == -* ]]; then words=$flags; fi
-  mapfile -t COMPREPLY < <(compgen -W "$words" -- "$current")
+  # shellcheck disable=SC2207  # zsh has no mapfile, and the words have no spaces
+  COMPREPLY=($(compgen -W "$words" -- "$current" || true))
 }}
 # With no match, bash completes file names.
 complete -o default -F _{0} {0}

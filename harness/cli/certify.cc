@@ -229,7 +229,7 @@ int certify_verb(const CertifyArgs& args) {
     options.resume = *folder;
   }
   if (request->shards > 1 && !args.seed && !args.plan)
-    console.error(fmt::format("warning: `assay merge` needs the same --seed in every slice; this one has {}", request->seed));
+    console.error(fmt::format("warning: `assay merge` needs the same --seed in every part; this one has {}", request->seed));
   if (auto taken = take_executor(args, options); !taken) return fail(taken.error());
   if (auto taken = take_times(args, options); !taken) return fail(taken.error());
   options.storage.compress = args.compress;

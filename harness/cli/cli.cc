@@ -93,7 +93,7 @@ CLI::Option* add_out(CLI::App& app, std::string& folder, const char* help) {
   return app.add_option("--out", folder, help)->type_name("DIR")->check(not_empty());
 }
 
-void add_bin_dir(CLI::App& app, std::string& folder, std::string_view programs = "assay-agent and the bundled stores") {
+void add_bin_dir(CLI::App& app, std::string& folder, std::string_view programs = "assay-agent and the demo stores") {
   app.add_option("--bin-dir", folder, fmt::format("directory of {} (default: that of this program)", programs))->type_name("DIR");
 }
 
@@ -105,7 +105,7 @@ void add_spec_changes(CLI::App& app, SpecChanges& changes) {
   for (const auto& [option, type, help] : {std::tuple{"target", "TARGET", "where the store's description is now"},
                                            {"set", "TARGET.OPTION=VALUE", "change a setting (repeatable)"},
                                            {"hosts", "FILE", "where the hosts file is now"},
-                                           {"bin-dir", "DIR", "directory of assay-agent and the bundled stores"}})
+                                           {"bin-dir", "DIR", "directory of assay-agent and the demo stores"}})
     app.add_option_function<std::vector<std::string>>(
            std::string("--") + option,
            [&changes, name = option](const std::vector<std::string>& values) {
@@ -124,7 +124,7 @@ void add_gate(CLI::App& app, VerifyArgs& args) {
                                        "act as a release gate: exit 5 unless the suite ran to its end, met its requirements "
                                        "and has this verdict. Every other option but --model implies --expect valid")
       ->check(CLI::IsMember({"valid", "invalid", "blocked", "unknown", "vacuous"}));
-  app.add_option("--profile", gate.profile, "exit 5 unless it is of this profile, and of all its slices")
+  app.add_option("--profile", gate.profile, "exit 5 unless it is of this profile, and of all its parts")
       ->type_name("NAME")->check(not_empty());
   app.add_option("--program", gate.programs, "exit 5 unless this file is a certified program; repeatable")
       ->type_name("FILE")->allow_extra_args(false)->check(not_empty());
@@ -293,7 +293,7 @@ class Cli {
     CLI::App* sub =
         define("run", "start a cluster, run a workload under faults, and check the history",
                [this] { return run(); });
-    sub->add_option("SPEC", spec_path_, "the store, or a spec file (JSON) that the options override");
+    sub->add_option("SPEC", spec_path_, "the store, or a run file (JSON) that the options override");
     add_spec_flags(*sub, flags_);
     add_run_option(*sub, "seed", seed_);
     sub->add_option("--seeds", seeds_, "run once for each seed from A to B")->type_name("A..B");
@@ -404,7 +404,7 @@ class Cli {
                     "or a JSON file"))
         ->type_name("PROFILE")
         ->check(not_empty());
-    suite_option(add_backend(*sub, certify_.backend, "process (default), or sim to simulate a bundled store"));
+    suite_option(add_backend(*sub, certify_.backend, "process (default), or sim to simulate a demo store"));
     suite_option(sub->add_option_function<std::string>(
                      "--rate", [this](const std::string& value) { certify_.timing["rate"] = value; },
                      "operations per second in place of the profile's default; test cases of high load keep their ratio to it"))
@@ -425,7 +425,7 @@ class Cli {
     sub->add_flag("--fail-fast", certify_.fail_fast, "stop at the first invalid or blocked test case");
     suite_option(add_run_option(*sub, "contract", certify_.contract))
         ->check(CLI::IsMember({"strong", "weak"}));
-    suite_option(sub->add_option("--shard", certify_.shard, "run slice I of N of the suite; `assay merge` joins the slices"))
+    suite_option(sub->add_option("--shard", certify_.shard, "run part I of N of the suite; `assay merge` joins the parts"))
         ->type_name("I/N")
         ->check(not_empty());
     sub->add_option("--max-time", certify_.max_time, "hard limit for any profile: run what the guarantees need, then what fits")
@@ -478,7 +478,7 @@ class Cli {
                        ->check(not_empty());
     for (CLI::Option* option : of_the_suite) resume->excludes(option);
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
-    CLI::App* merge = define("merge", "merge the certificates of a suite's slices into one", [this] { return merge_verb(merge_); });
+    CLI::App* merge = define("merge", "merge the certificates of a suite's parts into one", [this] { return merge_verb(merge_); });
     merge->add_option("DIR", merge_.folders, "folders written by `assay certify --shard`")
         ->required()
         ->check(not_empty());
@@ -486,7 +486,7 @@ class Cli {
         ->required()
         ->type_name("DIR")
         ->check(not_empty());
-    add_state(*merge, merge_.state, "add what the slices covered and found to this file");
+    add_state(*merge, merge_.state, "add what the parts covered and found to this file");
     add_known_failures(*merge, merge_.known_failures);
   }
 
@@ -525,10 +525,10 @@ class Cli {
         {"concurrency", "number of clients (default 64)"},
         {"nodes", "size of the cluster (default 3)"},
         {"keys", "records that the load reads and writes (default 1000)"},
-        {"value-bytes", "size of each value, also in the fill (default 256)"},
+        {"value-bytes", "size of each value, also of preloaded keys (default 256)"},
         {"fill", "further keys that are written first, and read back at the end (default 10240, or what 5s allow)"},
         {"warm-up", "load before each measurement (default 1s)"},
-        {"roles", "give every store these tunings, such as slow-elections (see `assay list roles`)"},
+        {"roles", "give every store these presets, such as slow-elections (see `assay list presets`)"},
         {"workload", {}},
         {"op-timeout", {}},
         {"recovery-time", {}},
@@ -651,7 +651,7 @@ class Cli {
   }
 
   void define_shrink() {
-    CLI::App* sub = define("shrink", "reduce a failed run to a small spec that reproduces it", [this] {
+    CLI::App* sub = define("shrink", "reduce a failed run to a small run file that reproduces it", [this] {
       shrink_.voice = voice_;
       return shrink_verb(shrink_);
     });
@@ -664,7 +664,7 @@ class Cli {
         ->type_name("TIME");
     sub->add_option("--jobs", shrink_.jobs, "number of parallel runs (default: by the machine's load)")->check(CLI::Range(1, 64));
     add_spec_changes(*sub, shrink_.changes);
-    add_state(*sub, shrink_.state, "let the nights with this file repeat the shrunk spec");
+    add_state(*sub, shrink_.state, "let the nights with this file repeat the shrunk run");
     add_out(*sub, shrink_.out, "directory for results (default results/shrinks)");
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
   }
@@ -713,7 +713,7 @@ class Cli {
     sub->add_flag("-n,--allow-negative-balances", check_.negative_balances, "bank model: accept balances below zero");
     sub->add_option("--key", check_.key, "check only this key");
     sub->add_option("--key-field", check_.key_field,
-                    "for a model program: the member of each input that is its key, such as Key or "
+                    "for a model program: the field of each input that is its key, such as Key or "
                     "Put.Name, or none for one state")
         ->type_name("NAME")
         ->check(not_empty());
@@ -772,10 +772,10 @@ class Cli {
   void define_list() {
     CLI::App* sub = define("list", "list targets, workloads, faults, checkers and more", [this] { return list_verb(list_); });
     sub->add_option("WHAT", list_.what,
-                    "targets, workloads, faults (or nemeses), sequences, tunings (or roles), checkers, models, experiments, guarantees (or clauses), profiles, bugs or runs")
+                    "targets, workloads, faults (or nemeses), scenarios (or sequences), presets (or tunings, roles), checkers, models, experiments, guarantees (or clauses), profiles, bugs or runs")
         ->required()
         ->check(CLI::IsMember({"targets", "workloads", "faults", "nemeses", "sequences", "roles", "checkers", "models",
-                               "experiments", "clauses", "bugs", "runs", "tunings", "guarantees", "profiles"}));
+                               "experiments", "clauses", "bugs", "runs", "tunings", "presets", "scenarios", "guarantees", "profiles"}));
     sub->add_option("TARGET", list_.target, "with targets: the one to show, with its options and their defaults");
     auto* json = sub->add_flag("--json", list_.json, "print JSON");
     sub->add_flag("--markdown", list_.markdown, "print a Markdown table")->excludes(json);
@@ -855,10 +855,13 @@ class Cli {
         ->type_name("DIR")
         ->check(not_empty());
     define("completion", "print a shell completion script",
-           [this] { return print_document(bash_completion(describe())); })
+           [this] {
+             const char* adapter = topic_ == "zsh" ? "autoload -U +X compinit bashcompinit && compinit && bashcompinit\n" : "";
+             return print_document(adapter + bash_completion(describe()));
+           })
         ->add_option("SHELL", topic_, "shell to generate the script for")
         ->required()
-        ->check(CLI::IsMember({"bash"}));
+        ->check(CLI::IsMember({"bash", "zsh"}));
   }
 
   // An option's meaning is what the help says of it.

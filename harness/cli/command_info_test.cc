@@ -100,7 +100,7 @@ TEST(ManPage, DocumentsCommandsArgumentsAndGroupedOptions) {
   for (const CommandInfo& command : describe_command_line().commands)
     EXPECT_THAT(page, HasSubstr(".SS \"assay " + command.name));
   EXPECT_THAT(page, HasSubstr("assay shell [OPTIONS] RUN NODE [CMD...]"));
-  EXPECT_THAT(page, HasSubstr("\\fB\\-\\-shard I/N\\fR\nrun slice I of N"));
+  EXPECT_THAT(page, HasSubstr("\\fB\\-\\-shard I/N\\fR\nrun part I of N"));
   EXPECT_THAT(page, HasSubstr("\\fB\\-\\-junit\\fR\n"));
 }
 

@@ -51,7 +51,7 @@ std::string explain_guarantee(const GuaranteeInfo& info) {
   }
   if (info.guarantee == Guarantee::kTokenIndependence)
     text +=
-        "  No single run covers this clause. `assay certify` repeats the same workloads, faults\n"
+        "  No single run covers this guarantee. `assay certify` repeats the same workloads, faults\n"
         "  and seed with each correct token type, and must detect an incorrect type.\n";
   return text + "Next: `assay certify --plan`, `assay list experiments`.\n";
 }
@@ -121,7 +121,7 @@ std::string explain_run(const RunFolder& folder, const Verdict& verdict) {
 std::string topic_list() {
   std::string text;
   for (const GlossaryEntry& entry : glossary()) text += labelled_paragraph(entry.name, entry.first_sentence(), 24);
-  return text + "or any name from `assay list`, an option such as rate, a member or claim of descriptions, or a run folder\n";
+  return text + "or any name from `assay list`, an option such as rate, a field or claim of descriptions, or a run folder\n";
 }
 
 }  // namespace
@@ -149,7 +149,7 @@ std::string explain_term(std::string_view topic) {
   for (const Nemesis* nemesis : all_nemeses())
     if (matches(nemesis->kind())) add("nemesis", nemesis->kind(), nemesis->summary());
   for (const FaultSequence& sequence : all_sequences())
-    if (matches(sequence.name)) add("fault sequence", sequence.name, sequence.summary);
+    if (matches(sequence.name)) add("named scenario", sequence.name, sequence.summary);
   for (const Workload* workload : all_workloads())
     if (matches(workload->name())) add("workload", workload->name(), workload->summary());
   for (const TargetInfo& target : all_targets())

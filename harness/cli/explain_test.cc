@@ -67,7 +67,7 @@ TEST(Explain, OldTermsLeadToTheirReplacements) {
   expect_explained("canary", "negative-control:");
   expect_explained("faults that bit", "took-effect:");
   expect_explained("cell", "test-case:");
-  expect_explained("not asked for", "inventory:");
+  expect_explained("not asked for", "test-plan:");
   expect_explained("guarded_write", "conditional-write:");
 }
 

@@ -22,7 +22,7 @@ const std::vector<GlossaryEntry>& glossary() {
        {"known failure"},
        "A fingerprint names the symptom of a failure without keys, nodes or times, such as\n"
        "stale-read. Failures listed in --known-failures FILE stay INVALID or BLOCKED, but do\n"
-       "not affect the exit code. `assay shrink RUN` finds a small spec with the same\n"
+       "not affect the exit code. `assay shrink RUN` finds a small run with the same\n"
        "fingerprint.\n"},
       {"failure",
        {"symptom"},
@@ -53,16 +53,20 @@ const std::vector<GlossaryEntry>& glossary() {
        "A reservation limits a VALID verdict: something was recorded but could not be checked,\n"
        "or a guarantee was not fully tested. `assay verify --strict` refuses reservations.\n"},
       {"scenario",
-       {"situation", "goal"},
-       "A scenario is an order of faults that a run aims for, such as a crash during an\n"
-       "election. A run that misses its scenarios is VACUOUS.\n"},
-      {"control-run",
-       {"diagnostic rerun", "cause", "untraced", "unchanged"},
-       "A control run repeats a failing test case with one change, to show what the failure\n"
+       {"situation", "goal", "fault-sequence", "sequence", "episode", "fault-pair", "log-moment",
+        "combinations of faults", "log trigger"},
+       "A scenario is an order of faults, from a healthy store to its recovery. A named one\n"
+       "(--sequences) aims at a state that random faults rarely produce. A generated one\n"
+       "(--episodes) combines two faults, at a trigger such as a log line: migrate+kill is a\n"
+       "kill during a migration. A run that misses its scenarios is VACUOUS.\n"
+       "Next: `assay list scenarios`; `assay run --episodes all`.\n"},
+      {"diagnostic-rerun",
+       {"control-run", "cause", "untraced", "unchanged"},
+       "A diagnostic rerun repeats a failing test case with one change, to show what the failure\n"
        "needs: without faults, on ext4, without the tracer, or at a fifth of the rate. If it\n"
        "shows without faults, it needs none. --control-time limits these runs.\n"},
       {"self-check",
-       {"planted error", "deliberate error"},
+       {"planted error", "deliberate error", "sensitivity", "injected anomalies", "illegal edits"},
        "The self-check shows that Assay would have noticed a bug: it puts errors into copies of\n"
        "the histories, and tests stores with known flaws. Your store is not changed.\n"},
       {"set-aside",
@@ -73,14 +77,14 @@ const std::vector<GlossaryEntry>& glossary() {
        {"final audit", "audit", "final read"},
        "The recovery check ends a run. All faults are healed, every node is asked for the data,\n"
        "and the store must take writes again.\n"},
-      {"fill",
-       {"preloaded keys", "sweep", "full scan"},
-       "The fill is a set of keys that Assay writes before the load, and reads back at the end.\n"
-       "It gives the store its size, and backups and views their content.\n"},
+      {"preloaded-keys",
+       {"fill", "sweep", "full scan"},
+       "Assay writes these keys before the load (--fill), and reads them back at the end.\n"
+       "They give the store its size, and backups and views their content.\n"},
       {"crash-point",
-       {"failed call", "injected I/O error"},
+       {"failed call", "injected I/O error", "I/O error"},
        "A crash point is a place among a store's file system calls at which Assay cuts the\n"
-       "power. A failed call is the same with an I/O error instead.\n"},
+       "power. An injected I/O error makes such a call fail instead.\n"},
       {"segment",
        {},
        "A segment is the part of a soak between two checks. Only the last one keeps its "
@@ -128,7 +132,7 @@ const std::vector<GlossaryEntry>& glossary() {
        "5    the verdict did not match --expect, or a --require was missed\n"
        "125  only of `rerun --reproduce`: this build cannot be tested\n"
        "130  interrupted: a partial report was written\n"
-       "254  bad arguments, spec or history\n"
+       "254  bad arguments, run file or history\n"
        "255  the harness or its environment failed; this says nothing about the store\n"
        "Several runs exit with the worst code, in the order 1, 5, 255, 130, 3, 2, 4, 0.\n"},
       {"safety",
@@ -146,10 +150,10 @@ const std::vector<GlossaryEntry>& glossary() {
        "checked for linearizability, but must return values that were written; writes, CAS\n"
        "and deletes must still be linearizable. Workloads that use conditional writes\n"
        "require the claim guarded_write. For sequential reads see `assay explain sequential`.\n"},
-      {"inventory",
-       {"skipped", "not asked for", "excluded", "impossible", "not reached"},
+      {"test-plan",
+       {"inventory", "skipped", "not asked for", "excluded", "impossible", "not reached"},
        "All that there is to test in a store: its claims, operations, workloads, groups,\n"
-       "faults, actions and situations. A certificate lists each item as tested, impossible\n"
+       "faults, actions and scenarios. A certificate lists each item as tested, impossible\n"
        "(with the reason), excluded by you, or not reached. In a built-in profile, a declared\n"
        "item that is not reached makes the certificate vacuous.\n"
        "Next: `assay certify --plan -v`.\n"},
@@ -170,7 +174,7 @@ const std::vector<GlossaryEntry>& glossary() {
       {"pruned",
        {"retention"},
        "A valid run whose history, logs and reports were removed by `certify --keep-valid`.\n"
-       "Its spec and verdict remain, but `assay verify` cannot check it again.\n"},
+       "Its run file and verdict remain, but `assay verify` cannot check it again.\n"},
       {"history",
        {"histories"},
        "The ordered record of a run's operations, faults and node observations, stored in\n"
@@ -221,7 +225,7 @@ const std::vector<GlossaryEntry>& glossary() {
        "violation.\n"},
       {"run",
        {"run folder"},
-       "One execution of a workload against a cluster. Its folder holds the spec, history,\n"
+       "One execution of a workload against a cluster. Its folder holds the run file, history,\n"
        "verdict, logs and reports.\n"},
       {"target",
        {"store"},
@@ -240,14 +244,14 @@ const std::vector<GlossaryEntry>& glossary() {
        "but not the timing of a real cluster. With --backend sim it repeats the whole run.\n"},
       {"simulator",
        {"sim", "simulation"},
-       "`--backend sim` runs a bundled store on a simulated network, disk and clock. A seed "
+       "`--backend sim` runs a demo store on a simulated network, disk and clock. A seed "
        "repeats\n"
        "the run exactly, and single messages can be dropped, delayed, duplicated or reordered.\n"
        "Settings: sim.latency, sim.sync, sim.tight-limits, sim.aim-crashes, sim.invariants, "
        "sim.trace\n"
        "and sim.bug (see `assay list bugs`).\n"},
-      {"spec",
-       {},
+      {"run-file",
+       {"spec"},
        "The options of a run, stored in spec.json.\n"
        "Next: `assay run spec.json`, `assay schema spec`.\n"},
       {"checker",
@@ -261,15 +265,15 @@ const std::vector<GlossaryEntry>& glossary() {
        "Next: `assay list models`.\n"},
       {"rerun",
        {},
-       "`assay rerun RUN` repeats a run with the same spec and seed. Timing varies, so a\n"
+       "`assay rerun RUN` repeats a run with the same options and seed. Timing varies, so a\n"
        "violation may take several repetitions (--times) to recur.\n"},
       {"harness",
-       {"driver"},
-       "Assay itself, as opposed to the store. Its main process, the driver, runs the\n"
+       {"driver", "control node"},
+       "Assay itself, as opposed to the store. Its main process runs the\n"
        "clients, schedules faults and timestamps the history.\n"},
       {"agent",
        {"heartbeat", "lifeline"},
-       "assay-agent starts the store and injects faults on each node. If the driver's\n"
+       "assay-agent starts the store and injects faults on each node. If Assay's\n"
        "heartbeat stops, the agent heals its faults and stops the store.\n"},
       {"host-stall",
        {"stood still"},
@@ -299,16 +303,6 @@ const std::vector<GlossaryEntry>& glossary() {
        "crash-point and power-loss-point strike just before or after a change of a file.\n"
        "Next: `assay list nemeses`; `assay run --swarm --seeds 1..20` picks faults at\n"
        "random.\n"},
-      {"fault-sequence",
-       {"sequence"},
-       "Several faults in a planned order, aimed at a situation that random faults rarely\n"
-       "produce.\n"
-       "Next: `assay list sequences`.\n"},
-      {"episode",
-       {"fault-pair", "log-moment"},
-       "Faults from a healthy store to its recovery. In a generated one, a second fault meets\n"
-       "a first one at a moment, such as a log line: migrate+kill is a kill during a migration.\n"
-       "Next: `assay run --episodes all`.\n"},
       {"installed",
        {"injected"},
        "A fault is installed once it has been applied, for example as a firewall rule. It\n"
@@ -350,7 +344,7 @@ const std::vector<GlossaryEntry>& glossary() {
        {"not measured", "missed"},
        "--require limits throughput, p50, p90, p99, p99.9, errors, write-gap, lost-writes,\n"
        "staleness, cpu-per-op or memory: 'p99<50ms', 'p99<2s@faults', 'write-gap<2s@kill'.\n"
-       "The worst sample counts. A figure that was not measured is a miss. A miss exits 5.\n"},
+       "The worst sample counts. A metric that was not measured is a miss. A miss exits 5.\n"},
       {"exited-unexpectedly",
        {"ended by itself"},
        "A store process exited although Assay did not stop it. See that node's log.\n"},
@@ -433,7 +427,7 @@ const std::vector<GlossaryEntry>& glossary() {
        "description.\n"},
       {"raft-invariant",
        {},
-       "A rule of Raft, such as one vote per term, that the simulator checks inside the bundled\n"
+       "A rule of Raft, such as one vote per term, that the simulator checks inside the demo\n"
        "store. The part after the slash names the rule.\n"},
       {"witness",
        {"witnesses"},
@@ -501,19 +495,15 @@ const std::vector<GlossaryEntry>& glossary() {
        {"could have been caught"},
        "Counts of the situations in a run in which a bug would have been visible. A count of\n"
        "zero means that the run says nothing about that kind of bug.\n"},
-      {"sensitivity",
-       {"injected anomalies", "illegal edits"},
-       "A self-test of a valid result: Assay injects anomalies into copies of the history\n"
-       "and counts how many the checker detects.\n"},
       {"certificate",
        {"evidence"},
-       "The result of `assay certify`: a verdict for each clause, with the runs that support\n"
+       "The result of `assay certify`: a verdict for each guarantee, with the runs that support\n"
        "it.\n"
        "Next: `assay verify DIR` rechecks the stored histories.\n"},
-      {"clause",
-       {"guarantee"},
-       "One guarantee that a certificate reports on, such as H4 (linearizable reads).\n"
-       "Next: `assay list clauses`.\n"},
+      {"guarantee",
+       {"clause"},
+       "One promise that a certificate reports on, such as H4 (linearizable reads).\n"
+       "Next: `assay list guarantees`.\n"},
       {"contract",
        {},
        "The set of guarantees to check. strong includes all that the target claims; weak\n"
@@ -537,14 +527,14 @@ const std::vector<GlossaryEntry>& glossary() {
       {"shard",
        {},
        "A group of nodes that holds a part of a store's keys. The option --shard selects a "
-       "slice.\n"},
+       "part of a suite.\n"},
       {"group", {}, "The nodes of one kind in a description, such as a shard or the routers.\n"},
-      {"tuning",
-       {},
+      {"preset",
+       {"tuning"},
        "A purpose for which a store's options have other values, such as frequent-snapshots.\n"
-       "`assay list roles` lists the tunings, and --roles applies them.\n"},
-      {"slice",
-       {},
+       "`assay list presets` lists the presets, and --roles applies them.\n"},
+      {"part",
+       {"slice"},
        "One of N parts of a suite, run with `assay certify --shard I/N`. `assay merge`\n"
        "combines the parts.\n"},
       {"test-case", {"cell"}, "One combination of target, workload, faults and seed in a suite.\n"},
@@ -558,14 +548,14 @@ const std::vector<GlossaryEntry>& glossary() {
       {"negative-control",
        {"canary", "canaries"},
        "A store with a deliberate bug, run to confirm that the suite can detect that bug. If\n"
-       "it goes undetected, the corresponding clause cannot be valid.\n"},
+       "it goes undetected, the corresponding guarantee cannot be valid.\n"},
       {"detected",
        {"detected as expected", "convicted", "convict"},
        "A checker found a violation. For a negative control this is the expected result and\n"
        "does not count against the target.\n"},
       {"coverage",
        {"reached"},
-       "Counts of the situations that the runs reached, such as leader changes.\n"},
+       "Counts of the scenarios that the runs reached, such as leader changes.\n"},
       {"confidence-bound",
        {"honest number"},
        "If none of n independent runs is invalid, a bug that appears in a fraction of at\n"
@@ -577,14 +567,14 @@ const std::vector<GlossaryEntry>& glossary() {
       {"threshold",
        {},
        "A limit that a checker applies, such as the minimum number of faults that must take\n"
-       "effect. The \"thresholds\" object of a spec file overrides the defaults.\n"},
+       "effect. The \"thresholds\" object of a run file overrides the defaults.\n"},
       {"budget",
        {"time budget"},
        "A limit on time. A check that exceeds its budget is unknown; a suite starts no test\n"
        "case that would exceed its budget.\n"},
       {"calibration",
        {"planted bug", "false alarm"},
-       "`assay calibrate` runs a profile against the bundled store with one planted bug at a\n"
+       "`assay calibrate` runs a profile against the demo store with one planted bug at a\n"
        "time, and reports which bugs it found and how fast. It also runs the correct store,\n"
        "to count false alarms.\n"
        "Next: `assay calibrate --bug NAME`.\n"},
@@ -604,7 +594,7 @@ const std::vector<GlossaryEntry>& glossary() {
        "runs commands on the host. Assay uses ssh where libssh2 fails. Host keys must be\n"
        "known. Network and clock faults require root or passwordless sudo (\"sudo\":true).\n"
        "Programs are uploaded once to $HOME/.cache/assay, which `assay clean --hosts FILE`\n"
-       "removes. Nothing else remains, even if the driver is killed.\n"
+       "removes. Nothing else remains, even if Assay is killed.\n"
        "Next: `assay doctor --hosts FILE`; `assay lab up` emulates hosts on this machine.\n"},
       {"lab",
        {},
@@ -612,7 +602,7 @@ const std::vector<GlossaryEntry>& glossary() {
        "with an address and an sshd for each host, and prints a file for --hosts. Keys,\n"
        "known_hosts and node directories are in /var/lib/assay-lab/LAB. This machine gets\n"
        "one interface, al-LAB, on an unused private subnet. The bridge has its own\n"
-       "namespace, so this machine's firewall sees only the driver's traffic. The hosts\n"
+       "namespace, so this machine's firewall sees only Assay's traffic. The hosts\n"
        "share this machine's files and processes.\n"
        "`assay lab status` shows which hosts respond; `assay lab down` removes the lab, even\n"
        "after a crash.\n"

@@ -59,7 +59,7 @@ int up(const LabArgs& args) {
   if (const int failed = print_hosts(*lab, args.out)) return failed;
   const bool has_file = !args.out.empty() && args.out != "-";
   std::fprintf(stderr,
-               "assay: the lab %s is up: %zu nodes, %s to %s, driver at %s. Next:\n"
+               "assay: the lab %s is up: %zu nodes, %s to %s, control node at %s. Next:\n"
                "  assay run --hosts %s\n"
                "  ssh -F none -i %s/id_ed25519 -o UserKnownHostsFile=%s/known_hosts root@%s\n"
                "  assay lab down%s\n",

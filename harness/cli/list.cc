@@ -197,7 +197,7 @@ Table with_headings(Table table) {
   for (std::string& column : table[0]) {
     if (column == "what") column = "description";
     if (column == "shapes and victims") column = "modes and node selectors";
-    if (column == "role") column = "tuning";
+    if (column == "role") column = "preset";
     if (column == "stands for") column = "what it shows";
   }
   return table;
@@ -257,8 +257,8 @@ int list_verb(const ListArgs& args) {
   }
   if (args.what == "workloads") table = workloads();
   if (args.what == "nemeses" || args.what == "faults") table = nemeses();
-  if (args.what == "sequences") table = sequences();
-  if (args.what == "roles" || args.what == "tunings") table = roles();
+  if (args.what == "sequences" || args.what == "scenarios") table = sequences();
+  if (args.what == "roles" || args.what == "tunings" || args.what == "presets") table = roles();
   if (args.what == "checkers") table = checkers();
   if (args.what == "models") table = models();
   if (args.what == "experiments") table = experiments();

@@ -40,7 +40,7 @@ std::string code(std::string_view text) {
 std::string commands(const CommandInfo& program) {
   std::string page =
       head("Commands and options",
-           "`assay help COMMAND` prints the options below, and a [spec file](../formats.md#spec) "
+           "`assay help COMMAND` prints the options below, and a [run file](../formats.md#spec) "
            "takes most of those of `run`, with `_` for `-`.");
   page += "\n| command | purpose |\n|---|---|\n";
   for (const CommandInfo& command : program.commands)
@@ -102,11 +102,11 @@ std::string member_rows(const std::string& path, const Value& schema, const Valu
 }
 
 std::string members(const Value& schema) {
-  return head("Members of a description",
+  return head("Fields of a description",
               "A [description](../descriptions.md) needs `name`, `client`, [`claims`](claims.md), "
               "and one of `start`, `image`, `groups`, `layouts` and `endpoints`.") +
          "\nA *command* is a list of words with [placeholders](../descriptions.md#placeholders), "
-         "and a *duration* is a string such as `\"10s\"`.\n\n| member | type | meaning "
+         "and a *duration* is a string such as `\"10s\"`.\n\n| field | type | meaning "
          "|\n|---|---|---|\n" +
          member_rows("", schema, schema);
 }
@@ -116,7 +116,7 @@ std::string claims(const Value& schema) {
   for (const ClaimInfo& claim : all_claims())
     if (claim.source == ClaimSource::kOption) by_option.push_back(code(claim.name));
   return head("Claims",
-              "The member `claims` of a [description](../descriptions.md#claims) says what the "
+              "The field `claims` of a [description](../descriptions.md#claims) says what the "
               "store promises, and Assay checks only that.") +
          "\nA boolean is false by default, unless its meaning begins with \"false\".\n\n| claim | "
          "type | meaning |\n|---|---|---|\n" +

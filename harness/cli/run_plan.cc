@@ -34,8 +34,12 @@ void print_run_plan(const Plan& plan, Console& console) {
                             : "on SSH hosts"});
   if (!plan.layout.groups.empty()) put("groups", {groups_text(plan.layout.topology())});
   std::vector<std::string> settings, faults, sequences;
-  for (const auto& [name, value] : plan.settings)
-    if (!value.empty()) settings.push_back(fmt::format("{}={}", name, value));
+  const TargetSettings drawn = plan.target->drawn();
+  for (const auto& [name, value] : plan.settings) {
+    const bool is_random = std::ranges::count(drawn, name, &TargetSettings::value_type::first) > 0;
+    if (!value.empty())
+      settings.push_back(fmt::format("{}={}", name, is_random ? "random" : value));
+  }
   put("settings", settings);
   put("workload",
       {spec.workload, counted(plan.concurrency, "client", "clients"),
@@ -58,14 +62,14 @@ void print_run_plan(const Plan& plan, Console& console) {
     put("soak",
         {format_duration(*spec.soak), "in segments of that load with a few of these faults each"});
   if (plan.fill.keys > 0)
-    put("fill", {fmt::format("up to {} of {} bytes", counted(plan.fill.keys, "key", "keys"),
-                             plan.fill.value_bytes)});
+    put("preloaded", {fmt::format("up to {} of {} bytes", counted(plan.fill.keys, "key", "keys"),
+                                  plan.fill.value_bytes)});
   for (const auto& backup : plan.fill.backups)
     put("restore", {"up to two backups of " + backup.first});
-  put("sequences", sequences);
+  put("scenarios", sequences);
   if (spec.script.is_array())
     put("script", {fmt::format("steps 1 to {}", spec.script.as_array().size())});
-  put("episodes", texts_in(plan.header()[kEpisodePairs]));
+  put("generated", texts_in(plan.header()[kEpisodePairs]));
   const std::set<std::string> checks = purpose_of(plan).checks;
   put("checkers", {checks.begin(), checks.end()});
   put("outage", {"at most " + format_duration(recovery_times(plan).gap_max)});

@@ -77,7 +77,7 @@ std::string diagram_of(const Reproduction& best) {
 }
 
 std::string reproduction_rate(const Reproduction& best) {
-  if (best.is_exact() && best.is_confirmed()) return "exactly: the spec's seed repeats the run";
+  if (best.is_exact() && best.is_confirmed()) return "exactly: its seed repeats the run";
   return fmt::format("{} of {} fresh runs{}", best.tally.same, best.tally.runs,
                      best.is_confirmed() ? "" : " (not confirmed: try a longer --time-limit)");
 }
@@ -139,7 +139,7 @@ int shrink_verb(const ShrinkArgs& args) {
   if (!written) return fail(written.error());
   console.say(
       fmt::format("fingerprint  {}\nbefore       {}\nafter        {}\nreproduced   {}\n"
-                  "spec         {}",
+                  "run file     {}",
                   options->fingerprint, reproduction_size(options->original),
                   reproduction_size(best), reproduction_rate(best), spec_file));
   if (const std::string diagram = diagram_of(best); !diagram.empty())

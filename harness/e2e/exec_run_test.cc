@@ -170,7 +170,7 @@ TEST_F(ExecRun, AMistakeInTheDescriptionIsNamedWithItsPlace) {
       << "{\n \"name\": \"mystore\",\n \"strat\": []\n}";
   const Ended ended = run({});
   EXPECT_EQ(ended.code, 254);
-  EXPECT_THAT(ended.err, HasSubstr("./mystore.json:3:2: unknown member \"strat\""));
+  EXPECT_THAT(ended.err, HasSubstr("./mystore.json:3:2: unknown field \"strat\""));
 }
 
 // A fault of its own that is in force while a file is there.

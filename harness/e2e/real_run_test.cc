@@ -61,7 +61,7 @@ TEST_F(RealRun, FaultSequencesReachTheirSituationsOnAHealthyCluster) {
                                 "--sequences", "old-leader-returns,quorum-member-crashes", "--stress",
                                 "--rate", "300", "--time-limit", "2s", "--min-faults", "8"});
   ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
-  EXPECT_NE(text_of_file(latest("verdict.json")).find("2 of 2 situations reached"), std::string::npos);
+  EXPECT_NE(text_of_file(latest("verdict.json")).find("2 of 2 scenarios reached"), std::string::npos);
 }
 
 TEST_F(RealRun, AHealthyClusterIsValidUnderAllFaultsAndEachBit) {

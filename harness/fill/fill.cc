@@ -57,18 +57,18 @@ void Fill::grow(const Done& done) {
   const Nanos began = store_.now(), timeout = recovery_times(plan_).audit.timeout;
   const Nanos end =
       spec.fill_time || spec.soak ? began + spec.fill_time.value_or(spec.time_limit) : kNever;
-  write_fill(
-      store_, {.size = segment_->fill_goal, .end = end, .timeout = timeout},
-      [=, this, first_new = store_.ledger().size()](const std::string& error) {
-        stalled_ = error;
-        writing_time_ += store_.now() - began;
-        if (!error.empty())
-          record({.flaw = CopyFlaw::kRefused,
-                  .text = fmt::format("the store stopped accepting the fill after {} keys ({})",
-                                      grouped(keys()), error),
-                  .since = timeout});
-        prepare(first_new, done);
-      });
+  write_fill(store_, {.size = segment_->fill_goal, .end = end, .timeout = timeout},
+             [=, this, first_new = store_.ledger().size()](const std::string& error) {
+               stalled_ = error;
+               writing_time_ += store_.now() - began;
+               if (!error.empty())
+                 record({.flaw = CopyFlaw::kRefused,
+                         .text = fmt::format(
+                             "the store stopped accepting preloaded keys after {} keys ({})",
+                             grouped(keys()), error),
+                         .since = timeout});
+               prepare(first_new, done);
+             });
 }
 
 void Fill::prepare(FillKey first_new, const Done& done) {

@@ -89,6 +89,7 @@ class FillStore {
 
   bool may_lag(const FillSource& source) const;
   std::string key_name(FillKey key) const;
+  std::string version_name(FillKey key, FillVersion version) const;
   const std::string& node_name(int node) const;
   std::string source_name(const FillSource& source) const;
   // "version 2 of the key a-7/13", "no key a-7/13"
@@ -104,7 +105,6 @@ class FillStore {
     std::unordered_map<Value, FillVersion, ValueHasher> versions;
   };
 
-  std::string version_name(FillKey key, FillVersion version) const;
   Value value_of(FillKey key, FillVersion version) const;
   FillVersion version_in(FillKey key, const Value& stored, FillAnswer& answer) const;
   void look_up(const FillSource& source, FillKey key, std::vector<FillVersion> left,

@@ -2,6 +2,7 @@
 
 #include "checkers/history/formatting.h"
 #include "harness/plan/recovery.h"
+#include "targets/api/layout.h"
 #include "targets/backends/cluster/node_cluster.h"
 
 namespace assay {
@@ -74,8 +75,8 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
                              "while another request returned " + store_.finding(key, copy_[key]));
     return store_.mismatch(key, found, foreign, store_.ledger().versions(key, since_fill),
                            found == kAbsentVersion
-                               ? "although it existed from the fill until the backup"
-                               : "which it did not hold between the fill and the backup");
+                               ? "although it existed from its preloading until the backup"
+                               : "which it did not hold between its preloading and the backup");
   }
 
   void read(const StoreView* view) {
@@ -90,7 +91,7 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
         if (self->store_.is_stopped()) return;  // it is not known to be empty, or not to be
         swept.flaw = CopyFlaw::kEmpty;
         swept.text = fmt::format(
-            "was restored, but the store has none of the fill: the backup is empty, or "
+            "was restored, but the store has none of the preloaded keys: the backup is empty, or "
             "actions.{}.restore did not bring it in",
             self->call_.kind);
       }
@@ -183,7 +184,8 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
   void audit() {
     site_.run_segment([self = shared_from_this()](const Result<Verdict>& audited) {
       if (!audited) return self->done_(audited.error());
-      const std::string text = "was restored, and then failed its audit: " + audited->reason;
+      const std::string text =
+          "was restored, and then failed its recovery check: " + audited->reason;
       switch (audited->word()) {
         case Word::kInvalid:
           return self->conclude({.flaw = CopyFlaw::kFailed, .text = text});
@@ -200,11 +202,38 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
       if (!self->undeclared_.empty())
         return self->conclude({.flaw = CopyFlaw::kUndeclared, .text = self->undeclared_});
       self->conclude(
-          {.text = "was restored, holds the fill and accepts writes; " + self->summary_});
+          {.text = "was restored, holds the preloaded keys and accepts writes; " + self->summary_});
     });
   }
 
+  // The last changes of the first wrong key before the backup ended, the backup and the restore.
+  std::vector<CopyStep> steps_to(const CopyCheck& check) const {
+    constexpr size_t kChangesShown = 3;
+    std::vector<CopyStep> steps;
+    const FillLedger& ledger = store_.ledger();
+    for (FillKey key = 0; key < ledger.size() && !check.mismatches.empty(); ++key) {
+      const std::string name = store_.key_name(key);
+      if (name != check.mismatches.front().key) continue;
+      const auto add = [&](FillVersion version, Nanos acknowledged) {
+        if (acknowledged > call_.end) return;
+        steps.push_back({std::max(acknowledged, site_.oldest) - site_.origin,
+                         fmt::format("{} holds {}", name, store_.version_name(key, version))});
+        if (steps.size() > kChangesShown) steps.erase(steps.begin());
+      };
+      if (ledger.log_of(key).empty()) add(ledger[key].version, ledger[key].acknowledged);
+      for (const auto& [version, request] : ledger.log_of(key)) add(version, request.end);
+    }
+    steps.push_back(
+        {call_.begin - site_.origin,
+         fmt::format("{} begins on {}, into nodes/{}/{}/{}", call_.kind, call_.node.text(),
+                     call_.node.text(), kBackupsFolder, call_.backup)});
+    steps.push_back({began_ - site_.origin, "it is restored into a new cluster"});
+    std::ranges::stable_sort(steps, {}, &CopyStep::time);
+    return steps;
+  }
+
   void conclude(CopyCheck check) {
+    if (check.flaw != CopyFlaw::kNone) check.steps = steps_to(check);
     if (check.flaw != CopyFlaw::kFailed && check.flaw != CopyFlaw::kUndecided && has_exited()) {
       check.flaw = CopyFlaw::kFailed;
       check.text += "; a restored node has exited";
@@ -225,6 +254,7 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
   FillStore& store_ = site_.store;
   const ActionCall& call_ = backup_.call;
   std::vector<FillVersion> copy_ = std::vector(store_.ledger().size(), kForeignVersion);
+  const Nanos began_ = store_.now();
   std::set<const StoreView*> views_read_;
   bool has_any_key_ = false;
   std::string undeclared_, summary_;

@@ -254,7 +254,7 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
         everywhere +=
             std::ranges::all_of(request_.nodes, [&](int node) { return seen_[node][key]; });
       }
-    std::string text = grouped(keys) + " keys of the fill were read back";
+    std::string text = grouped(keys) + " preloaded keys were read back";
     if (request_.view != nullptr) text += " through the view " + request_.view->name;
     if (of_workloads > 0) text += fmt::format(", and {} of the workload", of_workloads);
     if (const int64_t all = keys + of_workloads; lists_first_ && std::min(singly, everywhere) < all)
@@ -277,7 +277,8 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
     }
     if (passes_.empty() ||
         std::ranges::any_of(passes_, [this](const Pass& pass) { return has_new_keys(pass); }))
-      return {.flaw = CopyFlaw::kUndecided, .text = "the fill was not read to its end"};
+      return {.flaw = CopyFlaw::kUndecided,
+              .text = "the preloaded keys were not read to their end"};
     if (std::ranges::max(passes_ | std::views::transform(&Pass::timeouts)) >= kListTimeoutsMax)
       return {.flaw = CopyFlaw::kUndeclared,
               .text = summary() + ", but its lists took longer than --op-timeout"};

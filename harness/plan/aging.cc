@@ -63,13 +63,13 @@ Result<void> plan_aging(Plan& plan) {
                                                                            : 0);
   fill.obstacle = obstacle_to_fill(plan);
   if (asked == 0 || !fill.obstacle.empty()) {
-    if (asked > 0) plan.not_tested.push_back("the fill: " + fill.obstacle);
+    if (asked > 0) plan.not_tested.push_back("preloaded keys: " + fill.obstacle);
     if (spec.fill > 0) plan.warnings.push_back("--fill has no effect: " + fill.obstacle);
     for (const StoreView& view : views)
       plan.not_tested.push_back(fmt::format("the view {}: it needs --fill", view.name));
     for (const auto& backup : std::exchange(fill.backups, {}))
       plan.not_tested.push_back(
-          fmt::format("the backups of {}: without a fill, none is restored", backup.first));
+          fmt::format("the backups of {}: without preloaded keys, none is restored", backup.first));
     return {};
   }
   const Claims claims = plan.target->claims();

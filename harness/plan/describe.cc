@@ -44,7 +44,7 @@ Machine this_machine() {
 
 std::string network_of(const Plan& plan) {
   if (plan.is_simulated()) return "simulator";
-  if (plan.in_process) return "in the driver's process";
+  if (plan.in_process) return "in Assay's own process";
   if (!plan.starts_nodes) return "existing cluster";
   if (!plan.hosts.empty()) return std::to_string(plan.hosts.size()) + " hosts from " + plan.spec.hosts;
   if (plan.spec.net == NetMode::kLoopback) return "127.0.0.1, a proxy on each link";

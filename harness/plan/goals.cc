@@ -52,11 +52,11 @@ void add_situation_goals(const Plan& plan, std::vector<PacedGoal>& goals) {
                                     episodes.faults[episodes.pairs[goal.index].first].only_meets);
   });
   for (size_t i = 0; i < episodes.scripts.size(); ++i)
-    add(GoalKind::kScript, i, fmt::format("episode {} of the script", i + 1), kEssential);
+    add(GoalKind::kScript, i, fmt::format("scenario {} of the script", i + 1), kEssential);
   const auto given = plan.spec.thresholds.find("pairs_reached");
   const bool may_miss = given != plan.spec.thresholds.end() && given->second == 0;
   if (!episodes.pairs.empty())
-    add(GoalKind::kAnyPair, 0, "any fault pair", may_miss ? kRequired : kEssential,
+    add(GoalKind::kAnyPair, 0, "any combination of faults", may_miss ? kRequired : kEssential,
         2 * kSituationTries);
 }
 

@@ -119,7 +119,7 @@ void note_limits(Plan& plan) {
         "the store's own calls for this workload: it is built on read and cas");
   for (const OptionRole role : plan.unmapped_roles)
     plan.not_tested.push_back(
-        fmt::format("the tuning {}: the target maps no option to it", info_of(role).name));
+        fmt::format("the preset {}: the target maps no option to it", info_of(role).name));
 }
 
 }  // namespace assay

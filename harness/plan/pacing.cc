@@ -82,7 +82,7 @@ Result<void> plan_pacing(Plan& plan) {
       const FaultSequence* sequence = find_sequence(name);
       if (sequence == nullptr) return unknown_sequence(name);
       if (!paced || !sequence->possible(pacing.means)) {
-        plan.not_tested.push_back(fmt::format("the sequence {}: it needs {}", name,
+        plan.not_tested.push_back(fmt::format("the scenario {}: it needs {}", name,
                                               sequence->possible(pacing.means)
                                                   ? "faults without fixed timing"
                                                   : sequence->needs_text()));
@@ -108,7 +108,7 @@ Result<void> plan_pacing(Plan& plan) {
     pacing.probes = plan.client_node_count();
   if (paced && !pacing.means.has_leader)
     plan.not_tested.emplace_back(
-        "fault sequences aimed at a leader: the target does not claim an election_timeout_min");
+        "scenarios aimed at a leader: the target does not claim an election_timeout_min");
   if (!paced) return {};
   plan.pacing = std::move(pacing);
   plan.pacing->goals = plan_goals(plan);

@@ -28,7 +28,7 @@ TEST(Pacing, SequencesLeaveFaultsAloneWhoseVictimsTheUserChose) {
 
 TEST(Pacing, NamesASequenceThatCannotRunAndRefusesAnUnknownOne) {
   EXPECT_THAT(plan_from_json(R"({"nemesis":"pause","sequences":"cluster-restart"})")->not_tested,
-              testing::Contains("the sequence cluster-restart: it needs kill or power-loss"));
+              testing::Contains("the scenario cluster-restart: it needs kill or power-loss"));
   EXPECT_THAT(plan_from_json(R"({"sequences":"reboot"})").error().message,
               testing::EndsWith("found \"reboot\""));
 }

@@ -47,7 +47,7 @@ class Reader {
                 : Result<void>(input_error(
                       is_member(underscored(name))
                           ? "expected " + underscored(name) + ", with underscores instead of hyphens, found \"" + name + "\""
-                          : "expected a member from `assay schema spec`, found \"" + name + "\""));
+                          : "expected a field from `assay schema spec`, found \"" + name + "\""));
       if (!done)
         return input_error(file + ":" + locate_json(text, {name}, !known) + ": " +
                            done.error().message);

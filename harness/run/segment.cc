@@ -22,14 +22,14 @@ std::span<const Segment::Stage> Segment::stages() {
       {"load and faults", &Segment::play,
        nullptr},  // and heal, recovery, final reads, the audit's writes
       {"asking through a new client program", &Segment::repeat_failed_reads, nullptr},
-      {"reading the fill back", nullptr, &Fill::sweep},
-      {"auditing the fill's operations", nullptr, &Fill::audit},
+      {"reading the preloaded keys back", nullptr, &Fill::sweep},
+      {"checking the operations on preloaded keys", nullptr, &Fill::audit},
       {"waiting for nodes that restart", &Segment::await_restarts, nullptr},
       {"waiting for the nodes to converge", &Segment::await_convergence, nullptr},
       {"comparing the replicas", &Segment::compare_replicas, nullptr},
       {"calling the actions again", &Segment::call_actions, nullptr},
       {"reading after the actions", &Segment::read_after_actions, nullptr},
-      {"reading a sample of the fill", nullptr, &Fill::read_sample}};
+      {"reading a sample of the preloaded keys", nullptr, &Fill::read_sample}};
   return kStages;
 }
 

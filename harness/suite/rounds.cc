@@ -280,7 +280,7 @@ class RoundRunner {
     const std::vector<SuiteCell> runs = follow_ups_.controls();
     if (runs.empty()) return;
     console_.note(fmt::format(
-        "control runs, to show what the failures need, for up to {} (--control-time)",
+        "diagnostic reruns, to show what the failures need, for up to {} (--control-time)",
         format_duration(seconds(to_ms(limit - executor_.now() + milliseconds(500)) / 1000))));
     Schedule schedule({.deadline = limit, .parallel = static_cast<double>(jobs_.most)});
     for (size_t i = 0; i < runs.size(); ++i)

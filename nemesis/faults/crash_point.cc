@@ -185,7 +185,7 @@ FaultSettings read_crash_point_settings(SettingsReader& settings) {
       at.starts_with(fails ? "once " : "before ") || at.starts_with(fails ? "lasting " : "after ");
   if (!at.empty() && (!printable || !has_side || at.find(" following ") == std::string::npos))
     settings.expected("at", fails
-                                ? "a failed call, such as \"once sync log following write\""
+                                ? "an injected I/O error, such as \"once sync log following write\""
                                 : "a crash point, such as \"before sync log following write log\"");
   fails ? settings.number("calls", 1, 100) : settings.number("recovery_ms", 0, 60'000);
   settings.number("listen_ms", 0, 1000);

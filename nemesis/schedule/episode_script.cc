@@ -25,7 +25,7 @@ Result<void> check_in_episode(const Value& item, const EpisodeStep& step,
     return wrong_member(item, step.span > step.after ? "for" : "after", "a duration of up to 10m");
   if (step.verb == StepVerb::kAwaitRecovered) open.clear();
   if (!step.is_fault())
-    return step.async ? wrong_member(item, "async", "false for a wait in an episode")
+    return step.async ? wrong_member(item, "async", "false for a wait in a scenario")
                       : Result<void>();
   if ((!step.log.empty() || !step.by.empty() || step.span > Nanos{}) &&
       masked_line(step.log).empty())

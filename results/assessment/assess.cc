@@ -232,8 +232,8 @@ class Concluder {
 
   void add_reservations() {
     if (const auto pairs = missed_pairs(); conclusion_.inventory.binding && !pairs.empty())
-      conclusion_.untested.push_back("fault pairs of declared actions were not reached: " +
-                                     listed(pairs));
+      conclusion_.untested.push_back(
+          "combinations of faults with declared actions were not reached: " + listed(pairs));
     conclusion_.unchecked = reservations_of_runs(runs_);
     if (std::string line = tracer_reservation(runs_); !line.empty())
       conclusion_.unchecked.push_back(std::move(line));
@@ -292,7 +292,7 @@ std::string excuses_caveat(const std::vector<RunExcuse>& excuses) {
   }
   std::string text;
   if (!outages.empty())
-    text += fmt::format("; {} excused, in {}", counted(outages.size(), "outage", "outages"),
+    text += fmt::format("; {} set aside, in {}", counted(outages.size(), "outage", "outages"),
                         listed(outages));
   if (warnings > 0) text += "; " + counted(warnings, "portability warning", "portability warnings");
   if (retries > 0) text += "; " + counted(retries, "retry", "retries");

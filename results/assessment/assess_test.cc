@@ -247,7 +247,7 @@ TEST(Assess, TheVerdictNamesAnOutageThatARetryReplaced) {
   EXPECT_THAT(conclude({first, passing()}).reason, testing::EndsWith("; 1 retry"));
   first.excuses = {{ExcuseCause::kHost, "no operation succeeded", "host stalled"}};
   EXPECT_THAT(conclude({first, passing()}).reason,
-              testing::EndsWith("; 1 outage excused, in restarts (host)"));
+              testing::EndsWith("; 1 outage set aside, in restarts (host)"));
 }
 
 TEST(Assess, ARequiredFaultMustHitTheLeaderOrEachNode) {

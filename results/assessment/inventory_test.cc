@@ -96,7 +96,7 @@ TEST(KnownFailures, OnlyOneThatStopsANodeExcusesAFaultWithoutEffect) {
 TEST_F(InventoryTest, TheListsOfEarlierReleasesComeBackUnchanged) {
   const std::vector<std::string> lines{"pause: not here: at all", "workload lease: no",
                                        "test case a: equal",
-                                       "fault sequences aimed at a leader: no claim"};
+                                       "scenarios aimed at a leader: no claim"};
   const Inventory read = Inventory::from_lists(lines, {"empty-log"});
   EXPECT_EQ(read.exclusions(), lines);
   EXPECT_THAT(read.unmapped_roles(), testing::ElementsAre("empty-log"));

@@ -123,8 +123,8 @@ std::string unchecked_caveat(std::span<const RunEvidence> runs) {
   return (all.empty() ? "" : "; not checked: " + unchecked_summary(all)) +
          (misses.empty()
               ? ""
-              : fmt::format("; {} not detected",
-                            counted(misses.size(), "planted error was", "planted errors were")));
+              : fmt::format("; {} not detected", counted(misses.size(), "deliberate error was",
+                                                         "deliberate errors were")));
 }
 
 }  // namespace assay

@@ -146,7 +146,7 @@ TEST_F(IndexScan, FoldsAShardIntoItsMergeAndNoOther) {
   EXPECT_THAT(index.certificates[0].shards, ElementsAre("one"));
   EXPECT_EQ(index.certificates[1].state, EntryState::kUnfinished);
   EXPECT_EQ(index.certificates[2].state, EntryState::kInvalid);
-  EXPECT_THAT(index_html(index), HasSubstr(R"(merge of 1 slice: <a href="one/certificate.html")"));
+  EXPECT_THAT(index_html(index), HasSubstr(R"(merge of 1 part: <a href="one/certificate.html")"));
 }
 
 TEST_F(IndexScan, KeepsSimulatedLatenciesApartAndLabelsThem) {

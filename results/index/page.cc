@@ -1,14 +1,13 @@
 #include "results/index/page.h"
 
 #include <algorithm>
-#include <cctype>
 #include <map>
 #include <set>
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/time.h"
 #include "results/index/trends.h"
-#include "results/report/html_style.h"
+#include "results/report/document.h"
 #include "results/report/markup.h"
 
 namespace assay {
@@ -28,19 +27,6 @@ constexpr std::string_view kIndexStyle = R"css(
 th[aria-sort=ascending]::after { content: " \2191"; } th[aria-sort=descending]::after { content: " \2193"; }
 )css";
 
-std::string url_path(std::string_view path) {
-  std::string url;
-  for (const char c : path) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (std::isalnum(byte) != 0 || std::string_view("/-._+").find(c) != std::string_view::npos) {
-      url += c;
-    } else {
-      url += fmt::format("%{:02X}", byte);
-    }
-  }
-  return url;
-}
-
 std::string text_td(std::string_view text) {
   return fmt::format("<td>{}</td>", report::escape(text));
 }
@@ -56,7 +42,8 @@ std::string duration_td(const IndexEntry& run, std::optional<int64_t> us) {
 }
 
 std::string link_td(const IndexEntry& entry) {
-  return fmt::format(R"(<td><a href="{}/{}">{}</a></td>)", url_path(entry.folder), entry.page,
+  return fmt::format(R"(<td><a href="{}/{}">{}</a></td>)", report::url_path(entry.folder),
+                     entry.page,
                      report::escape(entry.started.empty() ? entry.folder : entry.started));
 }
 
@@ -95,10 +82,11 @@ std::string test_td(const IndexEntry& entry) {
   std::string html = report::escape(entry.test);
   if (!entry.shards.empty())
     html +=
-        fmt::format(", merge of {}:", report::counted(std::ssize(entry.shards), "slice", "slices"));
+        fmt::format(", merge of {}:", report::counted(std::ssize(entry.shards), "part", "parts"));
   for (const std::string& shard : entry.shards)
-    html += fmt::format(R"( <a href="{}/certificate.html" title="{}">{}</a>)", url_path(shard),
-                        report::escape(shard), &shard - entry.shards.data() + 1);
+    html +=
+        fmt::format(R"( <a href="{}/certificate.html" title="{}">{}</a>)", report::url_path(shard),
+                    report::escape(shard), &shard - entry.shards.data() + 1);
   return fmt::format("<td>{}</td>", html);
 }
 
@@ -246,18 +234,14 @@ std::string index_summary(const ResultIndex& index) {
 }
 
 std::string index_html(const ResultIndex& index) {
-  return fmt::format(R"html(<!doctype html>
-<html lang="en"><head><meta charset="utf-8"><title>Assay results</title>
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<style>{}{}</style>
-<noscript><style>tr[hidden] {{ display: table-row; }}</style></noscript>
-</head><body>{}<p class="reason">{}</p>
-{}{}{}{}<script>{}</script></body></html>
-)html",
-                     report::html_style(), kIndexStyle, latest_html(index), index_summary(index),
-                     failures_listing(index), certificates_listing(index),
-                     trends_html(index) + coverage_html(index), runs_listing(index),
-                     index_scripts().front().second);
+  return fmt::format(
+      R"html({}<noscript><style>tr[hidden] {{ display: table-row; }}</style></noscript>
+{}<p class="reason">{}</p>
+{}{}{}{}<script>{}</script>{})html",
+      report::page_start("Assay results", kIndexStyle), latest_html(index), index_summary(index),
+      failures_listing(index), certificates_listing(index),
+      trends_html(index) + coverage_html(index), runs_listing(index),
+      index_scripts().front().second, report::kPageEnd);
 }
 
 }  // namespace assay

@@ -167,7 +167,7 @@ Result<void> read_suite(IndexEntry& entry, SuiteLinks& links) {
       (rows.is_array() && std::ranges::any_of(rows.as_array(), [](const Value& row) {
          return row.bool_or("accepted", false);
        }));
-  if (entry.is_shard) entry.test += fmt::format(", slice {}", shard);
+  if (entry.is_shard) entry.test += fmt::format(", part {}", shard);
   links = read_suite_links(*document, entry);
   entry.state = finished ? state_named(document->text_or("word", "")) : EntryState::kUnfinished;
   entry.reason =

@@ -29,7 +29,7 @@ void fold_shards(const std::vector<SuiteLinks>& links, std::vector<IndexEntry>& 
     // A shard lacks the test cases of the others, so it is vacuous at best.
     if (!entry.is_shard || entry.state != EntryState::kVacuous) continue;
     entry.state = EntryState::kUnfinished;
-    entry.reason = "a slice that has not been merged: `assay merge` gives the verdict";
+    entry.reason = "a part of a suite that has not been merged: `assay merge` gives the verdict";
   }
 }
 

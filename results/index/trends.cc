@@ -5,6 +5,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/time.h"
+#include "results/report/labels.h"
 #include "results/report/markup.h"
 
 namespace assay {
@@ -119,7 +120,8 @@ std::string coverage_html(const ResultIndex& index) {
     html += fmt::format(R"(<h2>Coverage of {} over the nights</h2><table class="trends">)"
                         "<tr><th>version</th><th>started</th>",
                         report::escape(store));
-    for (const auto& [space, count] : most) html += "<th>" + report::escape(space) + "</th>";
+    for (const auto& [space, count] : most)
+      html += "<th>" + report::escape(report::display_label(space)) + "</th>";
     for (const IndexEntry* night :
          std::span(nights).last(std::min(nights.size(), kVersionsShown))) {
       html += fmt::format("</tr>\n<tr><td><code>{}</code></td><td>{}</td>",

@@ -8,6 +8,7 @@
 #include "checkers/words.h"
 #include "results/report/comparison_table.h"
 #include "results/report/inventory_lines.h"
+#include "results/report/labels.h"
 #include "results/report/markup.h"
 
 namespace assay::report {
@@ -127,10 +128,10 @@ std::vector<SpaceLines> space_lines(const Certificate& certificate) {
     SpaceLines& space = spaces.emplace_back();
     for (const auto& [item, count] : items)
       if (count == 0) space.uncovered.push_back(item);
-    space.summary =
-        name == kStallSpace
-            ? fmt::format("{} {}", items.size(), name)
-            : fmt::format("{} of {} {}", items.size() - space.uncovered.size(), items.size(), name);
+    space.summary = name == kStallSpace
+                        ? fmt::format("{} {}", items.size(), name)
+                        : fmt::format("{} of {} {}", items.size() - space.uncovered.size(),
+                                      items.size(), display_label(name));
   }
   if (!certificate.code_coverage.empty())
     spaces.emplace_back().summary = fmt::format(
@@ -142,9 +143,10 @@ std::vector<std::string> night_lines(const Certificate& certificate) {
   std::vector<std::string> lines;
   lines.reserve(certificate.nights.size());
   for (const auto& [space, so_far] : certificate.nights)
-    lines.push_back(fmt::format(
-        "{}: {} in all nights, {} new{}{}", space, so_far.covered, so_far.first_covered.size(),
-        so_far.first_covered.empty() ? "" : ": ", fmt::join(so_far.first_covered, "; ")));
+    lines.push_back(fmt::format("{}: {} in all nights, {} new{}{}", display_label(space),
+                                so_far.covered, so_far.first_covered.size(),
+                                so_far.first_covered.empty() ? "" : ": ",
+                                fmt::join(so_far.first_covered, "; ")));
   return lines;
 }
 
@@ -243,7 +245,7 @@ std::string excuse_line(const RunExcuse& excused) {
   if (cause == ExcuseCause::kPosixNames)
     return fmt::format("portability warning: {} failed after {}: {}", excused.test_case, evidence,
                        observation);
-  return fmt::format("excused in {}, because {}: {}", excused.test_case, evidence, observation);
+  return fmt::format("set aside in {}, because {}: {}", excused.test_case, evidence, observation);
 }
 
 std::string settings_text(const std::map<std::string, std::string>& settings) {

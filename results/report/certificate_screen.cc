@@ -9,6 +9,7 @@
 #include "results/report/certificate_lines.h"
 #include "results/report/failure_causes.h"
 #include "results/report/inventory_lines.h"
+#include "results/report/labels.h"
 #include "results/report/markup.h"
 #include "results/report/power_loss_notes.h"
 #include "results/store.h"
@@ -30,7 +31,7 @@ std::string subject_of(const Certificate& certificate) {
   const std::string file = std::filesystem::path(certificate.target).filename();
   return fmt::format("{}{}, profile {}{}, seed {}, {}", file,
                      certificate.simulated ? " (simulated)" : "", certificate.profile,
-                     certificate.shard.empty() ? "" : ", slice " + certificate.shard,
+                     certificate.shard.empty() ? "" : ", part " + certificate.shard,
                      certificate.seed, format_duration(time_taken(certificate)));
 }
 
@@ -199,7 +200,7 @@ Rows extent_of_testing(const Certificate& certificate, size_t max) {
     if (const auto left =
             std::ranges::count_if(items, [](const auto& one) { return one.second == 0; });
         left > 0)
-      spaces.push_back(fmt::format("{} of {} {}", left, items.size(), name));
+      spaces.push_back(fmt::format("{} of {} {}", left, items.size(), display_label(name)));
   if (!spaces.empty()) gaps.push_back(first_of(spaces, max + 1));
   add_rows(rows, "Not tested", gaps, max + 2);
   add_rows(rows, "All nights", night_lines(certificate), max + 1);

@@ -50,7 +50,7 @@ TEST(CertificateReport, SumsEachSpaceOverTheTestCasesAndListsWhatIsLeft) {
     EXPECT_THAT(page, Not(HasSubstr("\x1b")));
   }
   EXPECT_EQ(json["unmapped_roles"], Value::array({"small-batches"}));
-  EXPECT_THAT(details(read), HasSubstr("tuning small-batches (the target maps no option"));
+  EXPECT_THAT(details(read), HasSubstr("preset small-batches (the target maps no option"));
   EXPECT_THAT(details(read), HasSubstr("- <i>left"));
   EXPECT_THAT(certificate_html(read), HasSubstr("<li>&lt;i&gt;left"));
   EXPECT_THAT(certificate_markdown(read),

@@ -41,19 +41,19 @@ std::string clauses_line(const Report& report) {
   return fmt::to_string(fmt::join(parts, "; "));
 }
 
-std::string clauses_html(const Report& report) {
-  std::string rows;
+Document guarantees_of_run(const Report& report) {
+  Rows rows{{"verdict", "guarantee", "checked by"}};
   for (const GuaranteeResult& row : spoken_of(report)) {
     const std::string_view tone = to_string(row.status == Status::kNotTested ? Status::kVacuous : row.status);
-    std::string what = "<strong>" + escape(guarantee_label(row.guarantee, row.level)) + "</strong><br/>" +
-                       text_html(info_of(row.guarantee).passage);
-    std::string why = "checker: " + text_html(row.check);
-    if (!row.reason.empty()) why += "<br/>" + text_html(row.reason);
-    rows += "<tr>" + cell(fmt::format(R"html(<strong class="{}" style="color: var(--tone)">{}</strong>)html", tone, to_string(row.status))) +
-            cell(what) + cell(why) + "</tr>\n";
+    rows.push_back({Span{.text = std::string(to_string(row.status)), .style = fmt::format("word {}", tone)},
+                    Line(Span{.text = guarantee_label(row.guarantee, row.level), .style = "name"}) +
+                        fmt::format(": {}", info_of(row.guarantee).passage),
+                    shortened(row.check + (row.reason.empty() ? "" : ": ") + row.reason, kTextMax)});
   }
-  if (rows.empty()) return "";
-  return "<h2>Guarantees</h2>\n" + element("table", "clauses", rows);
+  Document page, table;
+  table.table("", rows, "clauses");
+  page.group("Guarantees", table);
+  return page;
 }
 
 }  // namespace assay::report

@@ -36,6 +36,8 @@ Document table_of(const TargetComparison& comparison, const std::vector<Comparis
       if (row.prose) prose.push_back({Line(owner + row.label), cells.back()});
     }
     if (!row.prose) narrow.push_back(cells);
+    if (!row.plain_name.empty() && row.plain_name != row.label)
+      cells[0] = Line(row.plain_name) + Span{.text = " (" + row.label + ")", .style = "reason"};
   }
   Document part;
   part.in(kFiles).table("", all, "figures");
@@ -104,9 +106,9 @@ Document document_of(const TargetComparison& comparison) {
   curves.figure("Median", load_curves(comparison, &LoadPoint::p50));
   curves.figure("99th percentile", load_curves(comparison, &LoadPoint::p99));
   page.in(kDetails).group("Latency against offered load", curves, kSideBySide);
-  page.group("All figures",
+  page.group("All metrics",
              table_of(comparison, comparison_detail_rows(comparison), comparison_key(comparison)));
-  page.list("The specs differ", comparison.spec_differences);
+  page.list("The run files differ", comparison.spec_differences);
   add_plots(comparison, page);
   page.in(kHtml).group("Runs", table_of(comparison, run_rows(comparison), ""));
   return page;

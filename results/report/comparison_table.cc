@@ -190,7 +190,7 @@ std::vector<ComparisonRow> comparison_rows(const TargetComparison& comparison) {
   add("machine", [&](size_t i) { return ComparisonCell{targets[i].machine()}; }).prose = true;
   add("date", [&](size_t i) { return ComparisonCell{targets[i].date()}; }).prose = true;
   add("guarantees", [&](size_t i) { return ComparisonCell{guarantee_tally(comparison, i)}; });
-  add("filled keys", [&](size_t i) { return ComparisonCell{filled_keys_text(targets[i])}; });
+  add("preloaded keys", [&](size_t i) { return ComparisonCell{filled_keys_text(targets[i])}; });
   for (ComparisonRow& row : rows) row.in_summary = true;
   rows.back().in_summary = rows.back().cells.front().text != range_text({});
   add("claims, tested or not", [&](size_t i) {
@@ -208,7 +208,7 @@ std::vector<ComparisonRow> comparison_rows(const TargetComparison& comparison) {
     add("require " + targets.front().requirements[r].requirement.text, [&](size_t i) {
       return compared_requirement_cell(targets[i].requirements[r]);
     }).in_summary = true;
-  for (const ComparedFigure& figure : comparison.figures)
+  for (const ComparedFigure& figure : comparison.figures) {
     add(figure.id.name(), [&](size_t i) {
       ComparisonCell cell = compared_figure_cell(comparison, figure, i);
       if (figure.id.metric == Metric::kWriteGap && has_unequal_elections) cell.tone.clear();
@@ -218,6 +218,8 @@ std::vector<ComparisonRow> comparison_rows(const TargetComparison& comparison) {
       }
       return cell;
     }).in_summary = is_summary_figure(figure);
+    rows.back().plain_name = figure.id.plain_name();
+  }
   add_curve_rows(comparison, rows);
   for (const ComparedGuarantee& row : comparison.guarantees)
     add(row.label,
@@ -265,7 +267,7 @@ std::string comparison_summary_key(const TargetComparison& comparison) {
 
 std::string comparison_key(const TargetComparison& comparison) {
   return fmt::format(
-      "Figures are geometric means (smallest to largest sample), compared with {}. Latency without "
+      "Values are geometric means (smallest to largest sample), compared with {}. Latency without "
       "@ is "
       "that of a healthy cluster. "
       ">= marks a write gap that lasted until the heal, or lost writes on which the nodes "
@@ -275,13 +277,7 @@ std::string comparison_key(const TargetComparison& comparison) {
 }
 
 std::string run_report_url(const std::string& folder) {
-  std::string url;
-  for (const unsigned char c : folder) {
-    const bool plain =
-        std::isalnum(c) != 0 || std::string_view("/.-_+").find(c) != std::string_view::npos;
-    url += plain ? std::string(1, c) : fmt::format("%{:02X}", c);
-  }
-  return url.empty() ? url : url + "/report.html";
+  return folder.empty() ? "" : url_path(folder) + "/report.html";
 }
 
 }  // namespace assay::report

@@ -18,6 +18,7 @@ struct ComparisonRow {
   std::vector<ComparisonCell> cells;  // by target
   bool prose = false;                 // too wide for a terminal's columns
   bool in_summary = false;
+  std::string plain_name;  // of a metric, whose label is its name in --require
 
   bool is_shared() const;  // prose that is the same for all targets
 };

@@ -26,8 +26,6 @@ enum Forms : uint8_t {
   kHtml = 8,
   kTerminal = kShort | kLong,
   kFiles = kMarkdown | kHtml,
-  kLongText = kLong | kMarkdown,
-  kText = kShort | kLongText,
   kDetails = kLong | kFiles,
   kEverywhere = kShort | kDetails,
 };
@@ -37,6 +35,9 @@ struct Span {
   std::string style;  // classes of the style sheet, such as "badge valid"
   std::string link;   // a percent-encoded URL
 };
+
+// The style of a span that is a user's text, in which backquotes do not mark code.
+inline constexpr const char* kVerbatim = "verbatim";
 
 // Spans follow each other without a space.
 struct Line {
@@ -50,6 +51,7 @@ struct Line {
   std::string text() const;
 
   std::vector<Span> spans;
+  std::string cell_style;  // classes of the table cell that holds it
 };
 
 using Row = std::vector<Line>;

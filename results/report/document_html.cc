@@ -12,8 +12,9 @@ namespace {
 std::string html_of(const Line& line) {
   std::string out;
   for (const Span& span : line.spans) {
-    std::string html = code_html(span.text, SIZE_MAX);
-    if (!span.style.empty()) html = element("span", escape(span.style), html);
+    const bool is_verbatim = span.style == kVerbatim;
+    std::string html = is_verbatim ? escape(span.text) : code_html(span.text, SIZE_MAX);
+    if (!span.style.empty() && !is_verbatim) html = element("span", escape(span.style), html);
     out +=
         span.link.empty() ? html : fmt::format(R"(<a href="{}">{}</a>)", escape(span.link), html);
   }
@@ -27,7 +28,8 @@ std::string table_of(const Block& table) {
     std::string cells;
     for (const Line& cell : row) {
       const bool spans = &cell == &row.back() && row.size() < width;
-      cells += fmt::format("<{0}{1}>{2}</{0}>", &row == table.rows.data() ? "th" : "td",
+      cells += fmt::format("<{0}{1}{2}>{3}</{0}>", &row == table.rows.data() ? "th" : "td",
+                           cell.cell_style.empty() ? "" : R"( class=")" + cell.cell_style + '"',
                            spans ? fmt::format(R"( colspan="{}")", width - row.size() + 1) : "",
                            html_of(cell));
     }

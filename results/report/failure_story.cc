@@ -1,11 +1,13 @@
 #include "results/report/failure_story.h"
 
 #include <algorithm>
+#include <boost/algorithm/string.hpp>
 #include <map>
 #include <span>
 
 #include "checkers/affected_nodes.h"
 #include "checkers/episode_context.h"
+#include "checkers/history/fill_records.h"
 #include "checkers/history/formatting.h"
 #include "results/report/drawings.h"
 #include "results/report/markup.h"
@@ -69,6 +71,23 @@ std::optional<Operation> first_unanswered_write(const History& history, const An
   return std::nullopt;
 }
 
+// Numbers differ from one crash to the next.
+std::string constant_part(const std::string& line) {
+  constexpr size_t kLengthMin = 12;
+  std::vector<std::string> parts;
+  boost::split(parts, line, boost::is_any_of("0123456789:|"));
+  for (std::string& part : parts) boost::trim(part);
+  const auto longest = std::ranges::max_element(parts, {}, &std::string::size);
+  return longest->size() < kLengthMin ? "" : *longest;
+}
+
+// Its fingerprint would then fit any other exit of that store.
+bool has_only_exit_code(const Report& report, const NodeCrash& crash) {
+  return std::ranges::none_of(log_lines(report.history), [&](const LogLine& line) {
+    return line.node.text() == crash.node && !line.finding.empty();
+  });
+}
+
 }  // namespace
 }  // namespace story
 
@@ -86,6 +105,11 @@ Rows crash_rows(const Report& report) {
     lines.push_back(shortened(line->text, kQuotedMax));
   std::erase(lines, "");
   add_rows(rows, has_message ? "it logged" : "last logged", lines);
+  if (const std::string part = lines.empty() ? "" : story::constant_part(lines.back());
+      !has_message && !part.empty() && story::has_only_exit_code(report, crash))
+    add_rows(
+        rows, "to name it",
+        {fmt::format(R"("findings": {{{}: "fatal"}} in the description)", Value(part).to_json())});
   return rows;
 }
 
@@ -125,6 +149,10 @@ FailureStory story_of(const Report& report, const Failure& failure) {
   };
   if (symptom.harm == Harm::kCrash && !report.crashes.empty()) {
     story.facts = crash_rows(report);
+  } else if (symptom.harm == Harm::kRestore) {
+    for (const CopyCheck& check : copy_checks(report.history))
+      for (const auto& [time, text] : check.steps)
+        if (check.text == worst.reason) events.emplace(time, text);
   } else if (worst.word() == Word::kBlocked && !worst.anomalies.empty()) {
     if (const auto op = story::first_unanswered_write(report.history, worst.anomalies.front()))
       add(*op, "  (the first unanswered write)");

@@ -120,7 +120,7 @@ TEST(FindingContext, AnOutageBelongsToTheEpisodeInWhichItBegan) {
   };
   EXPECT_THAT(witness({{.begin = milliseconds(1100), .end = seconds(9)}}),
               EndsWith("into `migrate`"));
-  EXPECT_THAT(witness({}), HasSubstr("the run's last episode (pause"));
+  EXPECT_THAT(witness({}), HasSubstr("the run's last scenario (pause"));
 }
 
 TEST(FindingContext, AnEpisodesTextStaysText) {

@@ -87,26 +87,28 @@ class Page {
 
 }  // namespace
 
-std::string html_report(const Report& report) {
+std::string html_report(const Report& run) {
+  const report::LedReport led(run);
+  const Report& report = led.report();
   const Timeline timeline = report::timeline_of(report.history, report.digest, kColumns);
   const bool invalid = report.headline.outcome == Outcome::kInvalid;
   Page page;
   page.add(report::page_start(page_title(report)) + report::svg_definitions());
-  page.add(report::headline_html(report));
+  page.add(report::headline_html(led));
   const std::string usage = report::usage_plots_html(report.history, kPlotWidth);
-  const std::string first = report::first_screen_html(report, timeline);
+  const std::string first = report::first_screen_html(led, timeline);
   // Only these plots cover all segments of a soak, so they come first unless something went wrong.
   const bool is_soak = report.verdict.find("soak") != nullptr;
   const std::string last_segment = is_soak ? "<h2>The last segment</h2>\n" + first : first;
   page.add(is_soak && report.headline.outcome == Outcome::kValid ? usage + last_segment : last_segment + usage);
   if (const std::string diagram = report::space_time_diagram(report); !diagram.empty())
     page.add("<h2>Space-time diagram</h2>\n" + figure("Messages, terms and crashes", diagram, "plot"));
-  const std::string rest[] = {report::clauses_html(report),          report::tree_html(report),
-                              plots_html(report, timeline, invalid), report::operations_html(report),
-                              report::counts_html(report, timeline), report::settings_html(report)};
+  const std::string rest[] = {to_html(report::guarantees_of_run(report)), report::tree_html(report),
+                              plots_html(report, timeline, invalid), to_html(report::run_tables(report, timeline))};
   size_t room = page.room();
   for (const std::string& section : rest) room -= std::min(room, section.size());
-  page.add(report::history_browser_html(report, std::min(room, kBrowserBytesMax)));
+  // The clients never spoke to a restored cluster.
+  if (!led.leads_with(Harm::kRestore)) page.add(report::history_browser_html(report, std::min(room, kBrowserBytesMax)));
   for (const std::string& section : rest) page.add(section);
   page.add(footer_html(report));
   return page.finish(report::kPageEnd);

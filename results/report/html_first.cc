@@ -4,6 +4,7 @@
 #include "results/report/drawings.h"
 #include "results/report/html_elements.h"
 #include "results/report/html_sections.h"
+#include "results/report/labels.h"
 #include "results/report/markup.h"
 #include "results/report/run_facts.h"
 #include "results/report/witness_context.h"
@@ -103,7 +104,7 @@ std::string rerun_card(const Report& report) {
 
 std::string episode_card(const Report& report) {
   const std::string script = episode_script_text(report);
-  return script.empty() ? "" : card("The episode, for a spec", element("code", "", escape(script)), "rerun");
+  return script.empty() ? "" : card("The scenario, for a run file", element("code", "", escape(script)), "rerun");
 }
 
 std::string witness_caption(const Report& report) {
@@ -176,14 +177,16 @@ std::string right_html(const Report& report) {
 
 }  // namespace
 
-std::string headline_html(const Report& report) {
+std::string headline_html(const LedReport& led) {
+  const Report& report = led.report();
   const auto& headline = report.headline;
   const bool is_reserved = headline.outcome == Outcome::kValid && !report.evidence.unchecked.empty();
   std::string out = "<header class=\"" + std::string(to_string(is_reserved ? Outcome::kUnknown : headline.outcome)) + "\"><h1>";
   out += element("span", "badge",
                  "<svg width=\"22\" height=\"22\" viewBox=\"0 0 22 22\" aria-hidden=\"true\">" +
                      std::string(icon(headline.outcome)) + "</svg>" + headline.word);
-  out += element("span", "sentence", text_html(headline.sentence, kSentenceMax)) + "</h1>\n";
+  out += element("span", "sentence", text_html(led.title(), kSentenceMax)) + "</h1>\n";
+  if (!led.subtitle().empty()) out += element("p", "subtitle", text_html(led.subtitle(), kSentenceMax));
   if (!headline.note.empty()) out += element("p", "expectation", text_html(headline.note));
   for (const std::string& line : requirement_lines(report.requirements)) out += element("p", "expectation", text_html(line));
   if (!report.info.expected.empty()) {
@@ -200,12 +203,16 @@ std::string headline_html(const Report& report) {
   auto scope = report.scope;
   const bool is_soak = std::ranges::stable_partition(scope, [](const auto& row) { return row.first == kSoakRow; }).begin() != scope.begin();
   for (const auto& [name, value] : scope)
-    put(is_soak && (name == "faults" || name == "operations") ? name + " of the last segment" : name, text_html(value, 400));
+    put(is_soak && (name == "faults" || name == "operations") ? name + " of the last segment" : display_label(name), text_html(value, 400));
   return out + "</dl></header>\n";
 }
 
-std::string first_screen_html(const Report& report, const Timeline& timeline) {
+std::string first_screen_html(const LedReport& led, const Timeline& timeline) {
+  const Report& report = led.report();
   std::string left = left_html(report, timeline);
+  Document events;  // a witness's drawing has them already
+  if (report.witness_operations.empty()) events.facts(led.story().events);
+  left += to_html(events);
   left.insert(report.witness_operations.empty() ? 0 : left.size(), crashes_html(report.crashes, report.info));
   return "<div class=\"first\">\n" + element("div", "", left) +
          element("aside", "", right_html(report)) + "</div>\n";

@@ -4,22 +4,21 @@
 
 #include <string>
 
-#include "results/report/report.h"
+#include "results/report/led_report.h"
 #include "results/report/timeline.h"
 
 namespace assay::report {
 
-std::string headline_html(const Report& report);  // verdict, sentence, scope
+std::string headline_html(const LedReport& led);  // verdict, sentence, scope
 // Left the drawing, right what to do next and what to know.
-std::string first_screen_html(const Report& report, const Timeline& timeline);
+std::string first_screen_html(const LedReport& led, const Timeline& timeline);
 // Open is what leads to the witness, or to the first parts that are not valid.
 std::string tree_html(const Report& report);
 // What the run says of the clauses of the contracts: a table, each with its passage; empty where it says
 // nothing. And in one line, for texts.
-std::string clauses_html(const Report& report);
+Document guarantees_of_run(const Report& report);
 std::string clauses_line(const Report& report);
-std::string operations_html(const Report& report);  // around the witness; empty without one
-std::string counts_html(const Report& report, const Timeline& timeline);
-std::string settings_html(const Report& report);
+// The operations around the witness, the counts and the settings.
+Document run_tables(const Report& report, const Timeline& timeline);
 
 }  // namespace assay::report

@@ -46,6 +46,7 @@ a { color: var(--leader); } pre { margin: 0 0 10px; overflow-x: auto; } ul { mar
 .facts { display: grid; grid-template-columns: max-content minmax(0, 1fr); gap: 2px 14px; margin: 0 0 10px; font-size: 13px; }
 .facts div { display: contents; } .facts dt { color: var(--soft); } .facts dd { margin: 0; overflow-wrap: anywhere; }
 .folded { padding: 8px 0; border-top: 1px solid var(--line); } .folded summary { cursor: pointer; font-weight: 650; } .folded[open] summary { margin: 0 0 8px; }
+.subtitle { margin: 8px 0 0; font-size: 15px; }
 .expectation { margin: 10px 0 0; font-weight: 600; }
 .first { display: grid; grid-template-columns: minmax(0, 1fr) 344px; gap: 24px; align-items: start; }
 figure { margin: 0; overflow-x: auto; } figure svg { display: block; width: 100%; height: auto; }
@@ -85,14 +86,11 @@ th { padding: 3px 12px 3px 0; text-align: left; font-weight: 600; color: var(--s
 td { padding: 2px 12px 2px 0; border-bottom: 1px solid var(--line); vertical-align: top; }
 td .badge { padding: 1px 8px; font-size: 12px; }
 .clauses td { padding-top: 6px; padding-bottom: 6px; }
-.clauses td + td, .settings td + td, td.note { min-width: 12em; overflow-wrap: anywhere; }
+.clauses td + td, td.note { min-width: 12em; overflow-wrap: anywhere; }
 td.note { min-width: 22em; } td.verdict { white-space: nowrap; }
 td.n, th.n { text-align: right; font-variant-numeric: tabular-nums; white-space: nowrap; }
-tr.hit td { background: color-mix(in srgb, var(--info) 18%, transparent); font-weight: 600; }
-tr.gap td { color: var(--faint); text-align: center; }
-.tables { display: flex; flex-wrap: wrap; gap: 12px 56px; align-items: flex-start; }
-.settings { display: grid; grid-template-columns: minmax(0, 1fr) minmax(0, 1fr); gap: 8px 40px; }
-.settings td:first-child { color: var(--faint); white-space: nowrap; }
+td.hit { background: color-mix(in srgb, var(--info) 18%, transparent); font-weight: 600; }
+td.gap { color: var(--faint); text-align: center; }
 #browser .controls { display: flex; flex-wrap: wrap; gap: 6px 16px; align-items: center; margin: 0 0 6px; }
 #browser select { max-width: min(26em, 60vw); } #browser select, #browser button { font: inherit; }
 #browser .status { color: var(--soft); font-size: 12.5px; margin: 4px 0; }
@@ -154,10 +152,10 @@ path.s-ok, path.s-fail, path.s-info, .raster { shape-rendering: crispEdges; }
 .t0 { --hue: var(--leader); } .t1 { --hue: var(--info); } .t2 { --hue: var(--ok); } .t3 { --hue: var(--partition); } .t4 { --hue: var(--down); }
 .curve.t1 { stroke-dasharray: 7 2; } .curve.t3 { stroke-dasharray: 2 2; }
 .figures { margin-top: 12px; } .figures td + td { min-width: 14em; max-width: 26em; } .figures td:first-child { font-weight: 600; color: var(--soft); } .word.ratio { display: inline; white-space: normal; } .better { --tone: var(--good); } .worse { --tone: var(--bad); }
-.pair { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(520px, 100%), 1fr)); gap: 16px 24px; }
+.pair { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(520px, 100%), 1fr)); gap: 16px 24px; align-items: start; }
 .pair figure svg { min-width: 520px; }
 
-@media (max-width: 960px) { .first, .settings { grid-template-columns: minmax(0, 1fr); } }
+@media (max-width: 960px) { .first { grid-template-columns: minmax(0, 1fr); } }
 /* Drawings and wide tables scroll by themselves: scaled down, they could not be read. */
 @media screen and (max-width: 640px) {
   body { padding: 14px 14px 30px; }

@@ -8,36 +8,33 @@
 namespace assay::report {
 namespace {
 
-constexpr size_t kTableBytesMax = 200'000;
-constexpr size_t kSpecBytesMax = 60'000;
+constexpr size_t kSettingsMax = 200;
 constexpr size_t kAround = 15;  // operations shown before and after the witness
 constexpr size_t kNear = 3;     // … and about each of its operations, where they lie far apart
 constexpr size_t kRowsMax = 120;
 constexpr size_t kKindsMax = 40;
 constexpr size_t kErrorsMax = 12;
 
-// A column whose name begins with # holds numbers.
-std::string table(const std::vector<std::string_view>& columns, const std::string& rows) {
-  std::string head;
-  for (std::string_view column : columns) {
-    head += column.starts_with('#') ? "<th class=\"n\">" : "<th>";
-    head += std::string(column.substr(column.starts_with('#') ? 1 : 0)) + "</th>";
-  }
-  return element("table", "",
-                 element("thead", "", element("tr", "", head)) + element("tbody", "", rows));
+Line styled_cell(Line cell, const char* style) {
+  cell.cell_style = style;
+  return cell;
 }
 
-std::string operation_row(const Operation& o, bool hit, bool timed) {
+Line numeral(std::string text) { return styled_cell(std::move(text), "n"); }
+Line verbatim(std::string_view text, size_t max = kTextMax) { return Span{.text = shortened(text, max), .style = kVerbatim}; }
+
+Row operation_cells(const Operation& o, bool hit, bool timed) {
   const bool returned = o.return_position() != kOpen;
-  std::string out = number_cell(std::to_string(o.invoke_index()));
+  Row row{numeral(std::to_string(o.invoke_index()))};
   if (timed) {
-    out += number_cell(fixed(to_seconds(o.invoke_time()), 6));
-    out += number_cell(returned ? escape(format_duration(o.return_time() - o.invoke_time())) : "");
+    row.push_back(numeral(fixed(to_seconds(o.invoke_time()), 6)));
+    row.push_back(numeral(returned ? format_duration(o.return_time() - o.invoke_time()) : ""));
   }
-  out += number_cell("p" + std::to_string(o.process().id)) + cell(text_html(o.node().text(), 40) + text_html(via_text(o))) +
-         cell(text_html(o.key().text(), 60)) + cell(text_html(operation_text(o, 60))) +
-         cell(text_html(outcome_text(o), 80)) + cell(text_html(o.error_text(), 120));
-  return element("tr", hit ? "hit" : "", out) + "\n";
+  row.insert(row.end(), {numeral("p" + std::to_string(o.process().id)), verbatim(o.node().text(), 40) + verbatim(via_text(o)),
+                         verbatim(o.key().text(), 60), verbatim(operation_text(o, 60)), verbatim(outcome_text(o), 80),
+                         verbatim(o.error_text(), 120)});
+  for (Line& cell : row) cell.cell_style += hit ? " hit" : "";
+  return row;
 }
 
 // Ids of the operations on the witness's keys, from a little before it to a little after it.
@@ -79,75 +76,45 @@ std::vector<bool> rows_to_show(const std::vector<bool>& hits) {
   return show;
 }
 
-std::string gap_row(size_t skipped) {
-  return element("tr", "gap",
-                 "<td colspan=\"9\">" + grouped(static_cast<int64_t>(skipped)) + " more</td>");
-}
+Row gap_row(size_t skipped) { return {styled_cell(grouped(static_cast<int64_t>(skipped)) + " more", "gap")}; }
 
-std::string latency_table(const Report& report, const Timeline& timeline) {
+Rows latency_table(const Report& report, const Timeline& timeline) {
   const bool timed = report.digest.timed;
-  std::string rows;
+  Rows rows{{"operation", numeral("ok"), numeral("fail"), numeral("info")}};
+  if (timed) rows[0].insert(rows[0].end(), {numeral("p50"), numeral("p95"), numeral("p99"), numeral("max")});
   for (size_t i = 0; i < std::min(report.digest.by_f.size(), kKindsMax); ++i) {
     const auto& [f, outcomes] = report.digest.by_f[i];
-    std::string row = cell(text_html(f.text(), 60));
-    for (int64_t n : {outcomes.ok, outcomes.fail, outcomes.info}) row += number_cell(grouped(n));
+    Row& row = rows.emplace_back(Row{verbatim(f.text(), 60)});
+    for (int64_t n : {outcomes.ok, outcomes.fail, outcomes.info}) row.push_back(numeral(grouped(n)));
     const LatencyDistribution& latency = timeline.by_f[i].second;
-    const Nanos times[] = {latency.quantile(0.5), latency.quantile(0.95), latency.quantile(0.99),
-                           latency.max()};
-    for (size_t k = 0; timed && k < std::size(times); ++k) {
-      row += number_cell(latency.count() == 0 ? "" : escape(format_duration(times[k])));
-    }
-    rows += element("tr", "", row);
+    for (Nanos time : {latency.quantile(0.5), latency.quantile(0.95), latency.quantile(0.99), latency.max()})
+      if (timed) row.push_back(numeral(latency.count() == 0 ? "" : format_duration(time)));
   }
-  std::vector<std::string_view> columns = {"operation", "#ok", "#fail", "#info"};
-  if (timed) columns.insert(columns.end(), {"#p50", "#p95", "#p99", "#max"});
-  return table(columns, rows);
+  return rows;
 }
 
-std::string error_table(const Digest& digest) {
-  std::string rows;
-  for (size_t i = 0; i < std::min(digest.by_error.size(), kErrorsMax); ++i) {
-    const auto& [cls, count] = digest.by_error[i];
-    rows += element("tr", "", cell(text_html(cls.text(), 60)) + number_cell(grouped(count)));
-  }
-  return rows.empty() ? "" : table({"error", "#operations"}, rows);
+Rows error_table(const Digest& digest) {
+  Rows rows{{"error", numeral("operations")}};
+  for (size_t i = 0; i < std::min(digest.by_error.size(), kErrorsMax); ++i)
+    rows.push_back({verbatim(digest.by_error[i].first.text(), 60), numeral(grouped(digest.by_error[i].second))});
+  return rows;
 }
 
-std::string fault_table(const Digest& digest) {
-  std::string rows;
+Rows fault_table(const Digest& digest) {
+  Rows rows{{"fault", numeral("started"), numeral("installed"), numeral("took effect"), numeral("healed")}};
   for (const FaultCount& fault : digest.faults) {
-    std::string row = cell(text_html(fault.kind, 60));
-    row += number_cell(grouped(fault.started));
-    for (int64_t n : {fault.installed, fault.bit, fault.healed}) {
-      row += number_cell(fault.is_observed ? grouped(n) : "not recorded");
-    }
-    rows += element("tr", "", row);
+    Row& row = rows.emplace_back(Row{verbatim(fault.kind, 60), numeral(grouped(fault.started))});
+    for (int64_t n : {fault.installed, fault.bit, fault.healed})
+      row.push_back(numeral(fault.is_observed ? grouped(n) : "not recorded"));
   }
-  return rows.empty() ? "" : table({"fault", "#started", "#installed", "#took effect", "#healed"}, rows);
-}
-
-using Rows = std::vector<std::pair<std::string, std::string>>;
-
-std::string two_columns(std::string_view title, const Rows& rows) {
-  if (rows.empty()) return "";
-  std::string out;
-  for (const auto& [name, value] : rows) {
-    if (out.size() > kSpecBytesMax) {
-      out += element("tr", "", cell("…") + cell("see spec.json for the rest"));
-      break;
-    }
-    out += element("tr", "", cell(text_html(name, 80)) + cell(text_html(value)));
-  }
-  return element("div", "",
-                 element("h3", "", title) + element("table", "", element("tbody", "", out)));
+  return rows;
 }
 
 Rows spec_rows(const RunInfo& info) {
   Rows rows;
   if (!info.spec.is_object()) return rows;
-  for (const auto& [name, value] : info.spec.as_object()) {
-    rows.emplace_back(name.text(), value_text(value, kTextMax));
-  }
+  for (const auto& [name, value] : info.spec.as_object())
+    if (rows.size() < kSettingsMax) rows.push_back({verbatim(name.text(), 80), verbatim(value_text(value, kTextMax))});
   return rows;
 }
 
@@ -155,7 +122,7 @@ Rows run_rows(const Report& report) {
   const RunInfo& info = report.info;
   Rows rows;
   const auto put = [&](const std::string& name, const std::string& value) {
-    if (!value.empty()) rows.emplace_back(name, value);
+    if (rows.size() < kSettingsMax) rows.push_back({verbatim(name, 80), verbatim(value)});
   };
   put("command", info.command);
   put("folder", info.folder);
@@ -171,10 +138,8 @@ Rows run_rows(const Report& report) {
   return rows;
 }
 
-}  // namespace
-
-std::string operations_html(const Report& report) {
-  if (report.witness_operations.empty()) return "";
+Rows operations_table(const Report& report) {
+  if (report.witness_operations.empty()) return {};
   const std::vector<size_t> ids = ids_around(report);
   std::vector<bool> hits;
   for (size_t id : ids) {
@@ -182,39 +147,37 @@ std::string operations_html(const Report& report) {
                                [&](const Operation& o) { return o.id() == id; }));
   }
   const std::vector<bool> show = rows_to_show(hits);
-  std::string rows;
+  Rows rows{{numeral("index"), numeral("process"), "node", "key", "operation", "outcome", "error"}};
+  if (report.digest.timed) rows[0].insert(rows[0].begin() + 1, {numeral("invoked (s)"), numeral("latency")});
   size_t shown = 0;
   size_t skipped = 0;
   for (size_t i = 0; i < ids.size(); ++i) {
-    if (!show[i] || shown >= kRowsMax || rows.size() > kTableBytesMax) {
+    if (!show[i] || shown >= kRowsMax) {
       ++skipped;
       continue;
     }
-    if (skipped > 0) rows += gap_row(std::exchange(skipped, 0));
-    rows += operation_row(report.history[ids[i]], hits[i], report.digest.timed);
+    if (skipped > 0) rows.push_back(gap_row(std::exchange(skipped, 0)));
+    rows.push_back(operation_cells(report.history[ids[i]], hits[i], report.digest.timed));
     ++shown;
   }
-  if (skipped > 0) rows += gap_row(skipped);
-  std::vector<std::string_view> columns = {"#index"};
-  if (report.digest.timed) columns.insert(columns.end(), {"#invoked (s)", "#latency"});
-  columns.insert(columns.end(), {"#process", "node", "key", "operation", "outcome", "error"});
-  return "<h2>Operations around the witness</h2>\n" +
-         element("div", "operations", table(columns, rows));
+  if (skipped > 0) rows.push_back(gap_row(skipped));
+  return rows;
 }
 
-std::string counts_html(const Report& report, const Timeline& timeline) {
-  if (report.history.size() == 0) return "";
-  return "<h2>Operations and faults</h2>\n" +
-         element("div", "tables",
-                 latency_table(report, timeline) + error_table(report.digest) +
-                     fault_table(report.digest)) +
-         "\n";
-}
+}  // namespace
 
-std::string settings_html(const Report& report) {
-  const std::string content =
-      two_columns("Spec", spec_rows(report.info)) + two_columns("Run", run_rows(report));
-  return content.empty() ? "" : "<h2>Settings</h2>\n" + element("div", "settings", content) + "\n";
+Document run_tables(const Report& report, const Timeline& timeline) {
+  Document page, operations, counts, settings;
+  operations.table("", operations_table(report), "operations");
+  page.group("Operations around the witness", operations);
+  if (report.history.size() > 0)
+    for (const Rows& rows : {latency_table(report, timeline), error_table(report.digest), fault_table(report.digest)})
+      counts.table("", rows);
+  page.group("Operations and faults", counts, kSideBySide);
+  settings.facts(spec_rows(report.info));
+  settings.facts(run_rows(report));
+  page.group("Settings", settings, kSideBySide);
+  return page;
 }
 
 }  // namespace assay::report

@@ -71,7 +71,7 @@ TEST(HtmlReport, AnInvalidRunShowsItsWitnessWithValuesNodesFaultsAndOrder) {
   EXPECT_THAT(page, HasSubstr("partition (one) of n2, active from"));
   EXPECT_THAT(page, HasSubstr("stepping down: no quorum for 600 ms, term 6"));
   EXPECT_THAT(page, HasSubstr("3 lines omitted"));
-  EXPECT_EQ(count(page, "<tr class=\"hit\">"), 3u);
+  EXPECT_EQ(count(page, "<tr><td class=\"n hit\">"), 3u);
   EXPECT_THAT(page, HasSubstr("independent of your error mapping"));
 }
 

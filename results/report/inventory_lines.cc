@@ -12,7 +12,10 @@ namespace {
 using NamesByKind = std::map<ItemKind, std::vector<std::string>>;
 
 std::string kind_word(ItemKind kind, size_t count) {
-  return fmt::format("{}{}", kind == ItemKind::kRole ? "tuning" : to_string(kind),
+  return fmt::format("{}{}",
+                     kind == ItemKind::kRole        ? "preset"
+                     : kind == ItemKind::kSituation ? "scenario"
+                                                    : to_string(kind),
                      count == 1 ? "" : "s");
 }
 

@@ -2,6 +2,9 @@
 
 #include "checkers/facts.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/spaces.h"
+#include "results/report/run_facts.h"
+#include "results/report/witness_context.h"
 
 namespace assay::report {
 namespace {
@@ -17,13 +20,19 @@ constexpr DisplayLabel kDisplayLabels[] = {
     {fact::kRemedy, "what to try"},
     {fact::kRestsOn, "assumptions"},
     {fact::kWeaker, "weaker guarantees"},
+    // Rows of a run, and what a suite explores.
+    {kEpisodeRow, "scenario"},
+    {kFillRow, "preloaded"},
+    {kFailedCallSpace, "injected I/O errors"},
+    {kPairSpace, "combinations of faults"},
+    {kMomentSpace, "log triggers"},
     // Linearizability.
     {"cannot be weakened", "operations needed for the violation"},
     {"configurations", "search states"},
     {"configurations at once", "peak search states"},
     {"event reached", "last event searched"},
-    {"illegal edits", "self-test: injected anomalies"},
-    {"illegal edits caught", "self-test: injected anomalies detected"},
+    {"illegal edits", "self-check: deliberate errors"},
+    {"illegal edits caught", "self-check: deliberate errors detected"},
     {"largest key", "most operations on one key"},
     {"reads not claimed", "reads not claimed to be linearizable"},
     {"reads of values that nobody wrote", "reads of values never written"},

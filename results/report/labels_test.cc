@@ -14,7 +14,7 @@ TEST(Labels, ReplaceTheNamesOfCountsAndFactsInThePage) {
   run.verdict.counts = {{"illegal edits", 30}, {"<drop> bit", 2}, {"orbit", 7}};
   run.verdict.facts = {{"belief overlap", "p1 and p2"}};
   const std::string page = html_report(Report(run.history, run.verdict, run.info));
-  for (const char* label : {">self-test: injected anomalies: 30<", ">&lt;drop&gt; took effect: 2<",
+  for (const char* label : {">self-check: deliberate errors: 30<", ">&lt;drop&gt; took effect: 2<",
                             ">orbit: 7<", ">overlapping lock holders<"})
     EXPECT_THAT(page, testing::HasSubstr(label));
 }

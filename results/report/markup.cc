@@ -1,6 +1,7 @@
 #include "results/report/markup.h"
 
 #include <algorithm>
+#include <cctype>
 #include <charconv>
 
 #include "checkers/history/formatting.h"
@@ -243,6 +244,15 @@ std::string capitalised(std::string_view text) {
     out[0] = static_cast<char>(out[0] - 'a' + 'A');
   }
   return out;
+}
+
+std::string url_path(std::string_view path) {
+  std::string url;
+  for (const unsigned char c : path) {
+    const bool plain = std::isalnum(c) != 0 || std::string_view("/.-_+").find(c) != std::string_view::npos;
+    url += plain ? std::string(1, c) : fmt::format("%{:02X}", c);
+  }
+  return url;
 }
 
 }  // namespace assay::report

@@ -40,4 +40,7 @@ std::string sentence(std::string_view text);  // with a final stop if it has non
 // With a capital at its start, unless it starts with a name such as n4 or k7.
 std::string capitalised(std::string_view text);
 
+// A relative path as a link.
+std::string url_path(std::string_view path);
+
 }  // namespace assay::report

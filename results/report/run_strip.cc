@@ -3,6 +3,7 @@
 #include <set>
 
 #include "checkers/history/fault_traits.h"
+#include "checkers/history/fill_records.h"
 #include "results/report/drawings.h"
 #include "results/report/lanes.h"
 #include "results/report/markup.h"
@@ -99,7 +100,9 @@ void draw_lanes(Svg& svg, const Report& report, const Axis& axis, double y, doub
 }
 
 void draw_phases(Svg& svg, const Report& report, const Axis& axis, double y, double bottom) {
-  const std::vector<PhaseChange> phases = phase_changes(report.history);
+  std::vector<PhaseChange> phases = phase_changes(report.history);
+  for (const CopyCheck& check : copy_checks(report.history))
+    if (!check.steps.empty()) phases.push_back({"restore", check.steps.back().time});
   for (size_t i = 0; i < std::min(phases.size(), kPhasesMax); ++i) {
     const double x = axis.x(to_seconds(phases[i].begin));
     const double end =

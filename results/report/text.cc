@@ -8,8 +8,9 @@
 #include "checkers/history/api_call.h"
 #include "checkers/history/formatting.h"
 #include "results/report/crash_point_rows.h"
-#include "results/report/failure_story.h"
 #include "results/report/html_sections.h"
+#include "results/report/labels.h"
+#include "results/report/led_report.h"
 #include "results/report/markup.h"
 #include "results/report/outage_timeline.h"
 #include "results/report/power_loss_notes.h"
@@ -80,7 +81,7 @@ void put_outage(const Report& report, Document& body, size_t rows_max) {
 void add_short_scope(const Report& report, bool has_story, Rows& rows) {
   const auto add = [&](std::initializer_list<std::string_view> names) {
     for (const auto& [name, text] : report.scope)
-      if (std::ranges::count(names, name) > 0) rows.push_back({Line(name), Line(bounded(text))});
+      if (std::ranges::count(names, name) > 0) rows.push_back({Line(report::display_label(name)), Line(bounded(text))});
   };
   using namespace report;
   // An episode and a story tell the faults before the violation too.
@@ -121,57 +122,25 @@ void add_limits(const Report& report, Rows& rows) {
   add_rows(rows, "warnings", report.history.warnings(), 2);
 }
 
-// Leads with what the first failure did to a client, which need not be the first checker's finding.
-Document summary_of_failures(const Report& run, const std::vector<Failure>& failures) {
-  const Symptom& symptom = failures.front().symptoms.front();
-  const Verdict verdict = led_by(run.verdict, failures.front().example);
-  const Report report(run.history, verdict, run.info);
-  const report::FailureStory story = report::story_of(report, failures.front());
+Document summary_of(const report::LedReport& led) {
+  const Report& report = led.report();
+  const bool has_story = !led.failures().empty();
   Document page, body;
-  page.headline(verdict_word(report), symptom.headline(story.after));
-  body.paragraph(bounded(report.headline.sentence));
-  const bool by_rows = !report.witness_operations.empty() && report.witness.verdict->witness->cycle.empty() &&
-                       !is_api_call(report.witness_operations.back().f());
-  put_sentences(report, body, by_rows || symptom.harm == Harm::kCrash ? 0 : 4);
-  body.facts(story.events);
-  put_outage(report, body, 4);
-  Rows rows = story.facts;
-  std::vector<std::string> others;
-  for (const Failure& failure : std::span(failures).subspan(1)) others.push_back(failure.symptoms.front().title());
-  add_rows(rows, "also", others, 2);
-  add_short_scope(report, true, rows);
-  add_limits(report, rows);
-  body.facts(rows);
-  page.group("", body, report::kCard);
-  return page;
-}
-
-// New ones if there are any. Only Assay's own runs are known to have a store with nodes and faults.
-std::vector<Failure> failures_of(const Report& report) {
-  const Outcome outcome = report.headline.outcome;
-  if ((outcome != Outcome::kInvalid && outcome != Outcome::kBlocked) || !report.history.header().raw["spec"].is_object()) return {};
-  const RunEvidence run = run_evidence(report.verdict, report.info);
-  std::vector<Failure> failures = group_failures({&run, 1}, report.info.known_failures);
-  if (failures.empty()) failures = group_failures({&run, 1}, {});
-  std::ranges::stable_partition(failures, [&](const Failure& one) { return one.example.status == status_of(report.verdict.word()); });
-  return failures;
-}
-
-Document summary_of(const Report& report) {
-  if (const auto failures = failures_of(report); !failures.empty()) return summary_of_failures(report, failures);
-  const Outcome outcome = report.headline.outcome;
-  Document page, body;
-  page.headline(verdict_word(report), bounded(report.headline.sentence));
+  page.headline(verdict_word(report), bounded(led.title()));
+  body.paragraph(bounded(led.subtitle()));
   // A witness's sentences mostly retell its operations, unless they explain a cycle.
   const bool by_operations = !report.witness_operations.empty() && report.witness.verdict->witness->cycle.empty();
   // An API call is too long for its row, and the sentences have the step that went wrong.
   const bool by_rows = by_operations && (report.headline.lines.empty() || !is_api_call(report.witness_operations.back().f()));
-  put_sentences(report, body, by_rows ? 0 : 5);
-  if (outcome == Outcome::kInvalid && by_rows) put_witness(report, body, 5);
-  put_outage(report, body, 6);
-  Rows rows;
-  if (!report.crashes.empty()) rows = report::crash_rows(report);
-  add_short_scope(report, false, rows);
+  put_sentences(report, body, by_rows || led.leads_with(Harm::kCrash) ? 0 : has_story ? 4 : 5);
+  body.facts(led.story().events);
+  if (!has_story && report.headline.outcome == Outcome::kInvalid && by_rows) put_witness(report, body, 5);
+  put_outage(report, body, has_story ? 4 : 6);
+  Rows rows = has_story || report.crashes.empty() ? led.story().facts : report::crash_rows(report);
+  std::vector<std::string> others;
+  for (size_t i = 1; i < led.failures().size(); ++i) others.push_back(led.failures()[i].symptoms.front().title());
+  add_rows(rows, "also", others, 2);
+  add_short_scope(report, has_story, rows);
   add_limits(report, rows);
   body.facts(rows);
   page.group("", body, report::kCard);
@@ -207,20 +176,24 @@ std::string times_text(const RunInfo& info) {
 
 }  // namespace
 
-Document run_document(const Report& report) {
+Document run_document(const Report& run) {
   constexpr size_t kOperationsInMarkdown = 20;
+  const report::LedReport led(run);
+  const Report& report = led.report();
   Document page, body;
-  page.headline(verdict_word(report), bounded(report.headline.sentence));
+  page.headline(verdict_word(report), bounded(led.title()));
+  body.paragraph(bounded(led.subtitle()));
   put_sentences(report, body, kAll);
   std::vector<std::string> titles;
-  for (const Failure& failure : failures_of(report)) titles.push_back(failure.symptoms.front().title());
-  body.list("failures", titles);
+  for (const Failure& failure : led.failures()) titles.push_back(failure.symptoms.front().title());
+  if (titles.size() > 1) body.list("failures", titles);
+  if (report.witness_operations.empty()) body.facts(led.story().events);
   put_witness(report, body.in(report::kLong), kAll);
   put_witness(report, body.in(report::kMarkdown), kOperationsInMarkdown);
   put_outage(report, body.in(report::kEverywhere), 30);
   body.append(report::crashes_document(report.crashes, report.info));
   Rows rows;
-  for (const auto& [name, text] : report.scope) rows.push_back({Line(name), Line(bounded(text))});
+  for (const auto& [name, text] : report.scope) rows.push_back({Line(report::display_label(name)), Line(bounded(text))});
   rows.push_back({Line("guarantees"), Line(report::clauses_line(report))});
   body.facts(rows);
   body.in(report::kMarkdown).list("requirements", requirement_lines(report.requirements));
@@ -244,13 +217,13 @@ Document run_document(const Report& report) {
   rows = {{Line("took"), Line(times_text(info))}};
   if (!info.expected.empty())
     rows.push_back({Line("expected"), Line(info.expected + (info.as_expected ? ": as expected" : ": not as expected"))});
-  if (!info.folder.empty()) add_rows(rows, "fingerprint", fingerprints(report.verdict));
+  if (!info.folder.empty()) add_rows(rows, "fingerprint", fingerprints(run.verdict));
   body.facts(rows);
   body.code("folder", info.folder);
   body.code("to run it again", info.rerun);
-  body.code("the episode, for a spec", report::episode_script_text(report));
+  body.code("the scenario, for a run file", report::episode_script_text(report));
   page.group("", body, report::kCard);
-  page.code("", failures_text(run_failures(report.verdict, info)));
+  page.code("", failures_text(run_failures(run.verdict, info)));
   return page;
 }
 
@@ -261,7 +234,7 @@ std::string text_report(const Report& report, const TextOptions& options) {
 std::string text_summary(const Report& report, const TextOptions& options) {
   FailureSummary failures = run_failures(report.verdict, report.info);
   std::erase_if(failures, [](const FailureGroup& group) { return group.runs.empty(); });
-  return to_terminal(summary_of(report), report::kShort, options) + failures_text(failures);
+  return to_terminal(summary_of(report::LedReport(report)), report::kShort, options) + failures_text(failures);
 }
 
 std::string text_verdict(const Report& report, const TextOptions& options) {

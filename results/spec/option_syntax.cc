@@ -239,7 +239,7 @@ Syntax<std::optional<Names>> sequences() {
       [](const std::string& list, std::optional<Names>& value) -> Result<void> {
         value.reset();
         if (list == "all") return {};
-        return names("", "all, none, or names of fault sequences").read(list, value.emplace());
+        return names("", "all, none, or names of scenarios").read(list, value.emplace());
       },
       [](const std::optional<Names>& value) { return value ? joined_or_none(*value) : Value(); }};
 }

@@ -162,7 +162,7 @@ Result<std::unique_ptr<Target>> make(const TargetInfo::Settings& given, uint64_t
 
 TargetInfo memory_target() {
   return {.name = "memory",
-          .summary = "a linearizable map inside the driver: the harness's self-test",
+          .summary = "a linearizable map inside Assay, for its own tests",
           .options = with_common_options({
                   {"stale-reads", "0", "one read in N returns the previous value", true},
                   {"lost-writes", "0", "one acknowledged write in N is lost", true},
@@ -175,7 +175,7 @@ TargetInfo memory_target() {
 
 TargetInfo memory_broker_target() {
   return {.name = "memory-broker",
-          .summary = "logs and queues inside the driver: the self-test of their workloads",
+          .summary = "logs and queues inside Assay, for the tests of their workloads",
           .options = with_common_options(
               {{"delivery", "at-least-once", "what its queues promise: at-least-once or at-most-once"},
                {"lost-writes", "0", "one acknowledged record or message in N is lost", true},

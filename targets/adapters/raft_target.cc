@@ -224,7 +224,7 @@ TargetInfo raft_target_as(RaftPolicy policy) {
 
 TargetInfo raft_target() {
   TargetInfo info =
-      raft_target_as({.name = "raft", .summary = "the bundled Raft store (assay-raft)", .offers_transfer = true});
+      raft_target_as({.name = "raft", .summary = "the demo store, which uses Raft (assay-raft)", .offers_transfer = true});
   info.planted_bugs = true;
   for (const Canary& canary : kCanaries)
     info.options.push_back({canary.option, "false", canary.summary, true});

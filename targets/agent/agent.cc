@@ -113,7 +113,7 @@ int Agent::run() {
     if (out_.broken())
       end(3, "its output was closed");
     else if (out_.bytes() > kDriverDoesNotRead)
-      end(3, "the driver stopped reading its output");
+      end(3, "Assay stopped reading its output");
   }
   out_.flush_for(1'000);
   return exit_code_;

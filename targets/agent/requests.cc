@@ -236,7 +236,7 @@ void Agent::do_cut(Request request, const Responder& responder) {
 bool Agent::names_driver(const std::string& text, const Responder& responder) const {
   const auto address = normal_address(text);
   if (!address || *address != control_) return false;
-  responder.fail(text + " is the driver's own address");
+  responder.fail(text + " is the control node's own address");
   return true;
 }
 

@@ -100,7 +100,7 @@ class Target {
 
   virtual std::string_view name() const = 0;
   // How its clients reach it, with anything that a reader of its speed must know.
-  virtual std::string protocol() const { return "function calls in the driver"; }
+  virtual std::string protocol() const { return "function calls inside Assay"; }
   virtual ClientKind client_kind() const { return ClientKind::kInDriver; }
   bool has_client_programs() const { return client_kind() != ClientKind::kInDriver; }
   // The CPU time that its clients have used so far in the driver's other threads.

@@ -163,7 +163,7 @@ Result<EpisodeStep> read_script_step(const Value& item) {
       continue;
     }
     if (name.text() != form.member && std::ranges::count(form.members, name.text()) == 0)
-      return input_error(fmt::format("expected only the members {}{}{}, found {:.80?}", form.member,
+      return input_error(fmt::format("expected only the fields {}{}{}, found {:.80?}", form.member,
                                      form.members.empty() ? "" : ", ",
                                      fmt::join(form.members, ", "), name.text()));
     if (auto read = read_step_member(item, name.text(), step); !read) return read.error();

@@ -290,8 +290,8 @@ Sensitivity measure_sensitivity(const History& history, const std::vector<KeyGro
 std::string Sensitivity::sentence(const SensitivityOptions& options) const {
   if (made() == 0) {
     return reads
-               ? "sensitivity is unknown: no anomaly could be injected into this history"
-               : "sensitivity is unknown: no anomaly could be injected into the writes";
+               ? "no self-check: no deliberate error could be put into this history"
+               : "no self-check: no deliberate error could be put into the writes";
   }
   static constexpr const char* kNames[kEditKinds] = {"stale reads", "lost writes", "swapped CAS"};
   std::string parts;

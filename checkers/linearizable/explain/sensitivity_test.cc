@@ -134,7 +134,7 @@ TEST(Sensitivity, FewerThanTenPossibleEditsAreAdmitted) {
   const History silent = history_of("0 invoke read k\n0 ok read k null\n");
   const Sensitivity none = measure_sensitivity(silent, group_by_key(silent), Rng(1), options);
   EXPECT_EQ(none.made(), 0);
-  EXPECT_THAT(none.sentence(options), HasSubstr("no anomaly could be injected into this history"));
+  EXPECT_THAT(none.sentence(options), HasSubstr("no deliberate error could be put into this history"));
 
   Sensitivity four;
   four.kinds[1] = {4, 3};

@@ -193,7 +193,7 @@ TEST_F(Assessed, VerifyNoticesAnEditToAnyFile) {
       {"certificate.json", R"(reads":"true")", R"(reads":"false")", "settings: expected"},
       {"certificate.json", R"("ok":)", R"("ok":9)", "a: operations: expected"},
       {"certificate.json", R"("faults_bit": )", R"("faults_bit": 9)",
-       "clause H1: faults_bit: expected 9"},
+       "guarantee H1: faults_bit: expected 9"},
       {"certificate.json", R"("host": ")", R"("host": "x)", "certificate.json: changed"},
       {"certificate.json", R"("not reached")", R"("tested")", "expected tested, found not reached"},
       {"certificate.json", R"("rules": 6)", R"("rules": 2)", "certificate.json: changed"},
@@ -248,7 +248,7 @@ TEST_F(Assessed, CertificatesWithoutTheFinalAuditVerifyUnderTheirOwnRules) {
     const Ended verified = command("verify " + name);
     EXPECT_EQ(verified.code, 0) << verified.out;
     EXPECT_THAT(verified.out, HasSubstr("is VALID"));
-    EXPECT_THAT(verified.out, HasSubstr("1 run, without the final audit"));
+    EXPECT_THAT(verified.out, HasSubstr("1 run, without the recovery check"));
   }
 }
 

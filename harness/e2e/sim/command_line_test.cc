@@ -25,7 +25,7 @@ TEST_F(FirstCommands, AMistakeIsOneLineThatShowsTheWayOut) {
       {"list faults raft", "expected no further argument"},
       {"verify latest", "results/certificates: expected a certificate"},
       {"run --target empty.json", "found an empty file"},
-      {"run colour.json", R"(a member from `assay schema spec`, found "colour")"},
+      {"run colour.json", R"(a field from `assay schema spec`, found "colour")"},
       {"run hyphen.json", "expected time_limit"}};
   for (const auto& [typed, said] : mistakes) {
     const Ended ended = command(typed);
@@ -71,7 +71,7 @@ TEST_F(FirstCommands, ACertificateIsFoundAsTheLatestOrAsTheOnlyOneInAFolder) {
   EXPECT_EQ(resumed.code, code);
   EXPECT_THAT(resumed.err, HasSubstr("seed 1, folder"));
   EXPECT_THAT(command("certify --backend sim --profile p.json --shard 1/2").err,
-              HasSubstr("the same --seed in every slice"));
+              HasSubstr("the same --seed in every part"));
 }
 
 TEST_F(FirstCommands, AQuietRunSaysThatAKnownFailureHasExpired) {

@@ -224,9 +224,9 @@ TEST_F(SimulatedEpisodes, AFailureNamesItsEpisodeAndShrinksToAFewSteps) {
 TEST_F(SimulatedEpisodes, ReleasePairsEveryFaultButThoseThatTheUserRemoved) {
   const std::string plan = "certify --target raft --backend sim --plan -v --no-pack --profile ";
   EXPECT_THAT(command(plan + "release").out,
-              testing::AllOf(HasSubstr("episodes transfer\n"), HasSubstr("episodes clock+all\n"),
-                             HasSubstr("episodes transfer+all\n"),
-                             HasSubstr("episodes partition+transfer\n")));
+              testing::AllOf(HasSubstr("generated scenarios transfer\n"), HasSubstr("generated scenarios clock+all\n"),
+                             HasSubstr("generated scenarios transfer+all\n"),
+                             HasSubstr("generated scenarios partition+transfer\n")));
   write("mine.json", R"({"extends": "release", "without": ["cover.transfer", "cover.restart"]})");
   const std::string runs = command(plan + "./mine.json").out;
   EXPECT_THAT(runs, HasSubstr("fault-pairs.kill"));

@@ -39,7 +39,7 @@ TEST(AgedSuites, ARestoreBootstrapsAGroupWhileALaterOneIsStillDown) {
       "run --target=./staged.json --seed=1 --rate=100 --time-limit=1s --nemesis=backup --out=" +
       out.path()));
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
-  EXPECT_THAT(words_of(ended.out), HasSubstr("holds the fill and accepts writes"));
+  EXPECT_THAT(words_of(ended.out), HasSubstr("holds the preloaded keys and accepts writes"));
 }
 
 struct AgedCase {
@@ -68,7 +68,7 @@ const AgedCase kQuickAgedCases[] = {
 
 const AgedCase kSlowAgedCases[] = {
     {"None", "--time-limit=2s --nemesis=backup", 0,
-     "holds the fill and accepts writes.*Verdict: VALID[.]"},
+     "holds the preloaded keys and accepts writes.*Verdict: VALID[.]"},
     {"ImportSticks", "--time-limit=2s --nemesis=kill --fill=512 --set=s.flaw=import-stuck", 3,
      "served no load.*failed requests: .*load"},
     {"RestoredStoreCreatesNoKey",

@@ -161,8 +161,8 @@ Value shared_by_shards(CertifyRequest request) {
 }
 
 std::string merge_remedy(const CertifyRequest& first, const CertifyRequest& other) {
-  if (first.seed != other.seed) return "; give every slice the same --seed";
-  if (first.no_pack != other.no_pack) return "; give --no-pack to every slice or to none";
+  if (first.seed != other.seed) return "; give every part the same --seed";
+  if (first.no_pack != other.no_pack) return "; give --no-pack to every part or to none";
   for (const auto& [one, rest] : {std::pair(&first, &other), {&other, &first}})
     for (const auto& [fault, why] : one->unavailable_faults)
       if (!rest->unavailable_faults.contains(fault))
@@ -266,7 +266,7 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
       }
     }
   }
-  if (!request) return failed(input_error("merge: expected the folders of slices"), console);
+  if (!request) return failed(input_error("merge: expected the folders of a suite's parts"), console);
   budget.stop = std::ranges::max_element(stops, {}, [](const auto& shard) { return shard.second.cause; })->second;
   request->bin_dir = own_folder();
   auto suite = make_suite(*request, 0);

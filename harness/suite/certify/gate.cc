@@ -60,7 +60,7 @@ class GateCheck {
     if (!profile) return profile.error();
     demand(
         "--profile", profile->name,
-        certificate_.profile + (certificate_.shard.empty() ? "" : ", slice " + certificate_.shard));
+        certificate_.profile + (certificate_.shard.empty() ? "" : ", part " + certificate_.shard));
     if (profile->name == certificate_.profile && profile->text != request.profile.text)
       demand("--profile", *gate_.profile, "a different profile of that name");
     return {};

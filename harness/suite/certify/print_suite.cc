@@ -13,6 +13,7 @@
 #include "harness/suite/rounds.h"
 #include "results/evidence_json.h"
 #include "results/json_lists.h"
+#include "results/report/document.h"
 #include "results/report/inventory_lines.h"
 #include "results/report/markup.h"
 
@@ -24,7 +25,7 @@ std::string sequences_text(const TestSpec& spec, const Plan& plan) {
   std::string text;
   for (const std::string& name : spec.sequences.value_or(std::vector<std::string>{})) {
     const FaultSequence* sequence = find_sequence(name);
-    text += "      sequence " + name;
+    text += "      scenario " + name;
     if (!plan.pacing || std::ranges::count(plan.pacing->sequences, sequence) == 0)
       text +=
           " (skipped: needs paced faults without fixed victims; " + sequence->needs_text() + ")";
@@ -53,35 +54,40 @@ Result<std::string> runs_text(const Suite& suite) {
     if (plan->pacing && !plan->pacing->partitions.empty())
       text += fmt::format("      all {} partitions\n", plan->pacing->partitions.size());
     if (plan->pacing && !plan->pacing->episodes.pairs.empty())
-      text += fmt::format("      episodes {}\n", fmt::join(cell.cell.spec.episodes, ", "));
+      text +=
+          fmt::format("      generated scenarios {}\n", fmt::join(cell.cell.spec.episodes, ", "));
     text += sequences_text(cell.cell.spec, *plan);
   }
   return text;
 }
 
-// Indented, and wrapped at spaces.
 std::string plan_section(const std::string& title, const std::vector<std::string>& lines) {
-  constexpr size_t kColumns = 116;
-  std::string text = lines.empty() ? "" : title + ":\n";
-  for (const std::string& line : lines) {
-    std::string rest = report::printable(line);
-    for (const char* indent = "  "; !rest.empty(); indent = "    ") {
-      const size_t end =
-          rest.size() <= kColumns ? rest.size() : std::min(rest.rfind(' ', kColumns), rest.size());
-      text += indent + rest.substr(0, end) + "\n";
-      rest.erase(0, end + 1);
-    }
-  }
-  return text;
+  constexpr size_t kColumns = 120;
+  report::Document page, body;
+  for (const std::string& line : lines) body.paragraph(line);
+  page.group(title + ":", body);
+  return to_terminal(page, report::kShort, {.width = kColumns});
 }
 
-std::string scope_text(const Conclusion& best, bool verbose) {
+// Test cases that ask for large values, which only a store with a stated limit is sent.
+std::vector<std::string> weakened_lines(const Suite& suite, const Inventory& inventory) {
+  const auto limit = std::ranges::find(inventory.items, item::kLargestValue, &InventoryItem::id);
+  if (limit == inventory.items.end() || limit->declared) return {};
+  std::vector<std::string_view> names;
+  for (const SuiteCell& cell : suite.cells)
+    if (cell.cell.spec.value_bytes > 0) names.push_back(cell.cell.id);
+  if (names.empty()) return {};
+  return {
+      fmt::format("{}: their values stay short without {}", fmt::join(names, ", "), limit->needs)};
+}
+
+std::string scope_text(const Suite& suite, const Conclusion& best, bool verbose) {
   Inventory inventory = best.inventory;
   const size_t situations = std::erase_if(inventory.items, [&](const InventoryItem& one) {
     return !verbose && one.id.kind == ItemKind::kSituation && one.status == ItemStatus::kTested;
   });
   std::vector<std::string> tested = report::tested_lines(inventory);
-  if (situations > 0) tested.push_back(fmt::format("situations: up to {}", situations));
+  if (situations > 0) tested.push_back(fmt::format("scenarios: up to {}", situations));
   std::map<std::string, std::vector<std::string>> claims;  // by reason
   for (const GuaranteeResult& row : best.guarantees)
     if (row.status > Status::kNotClaimed)
@@ -93,6 +99,7 @@ std::string scope_text(const Conclusion& best, bool verbose) {
       plan_section("to be tested", tested) + plan_section("declared, but not to be tested", gaps);
   if (best.verdict != Status::kValid)
     text += plan_section("warning: this plan is VACUOUS at best", {best.reason});
+  text += plan_section("weakened", weakened_lines(suite, inventory));
   text += plan_section("not declared", report::undeclared_lines(inventory));
   return verbose ? text + plan_section("also not to be tested", report::other_gap_lines(inventory))
                  : text;
@@ -162,15 +169,15 @@ std::string duration_text(const CertifyRequest& request, const Suite& suite,
         {fmt::to_string(fmt::join(names, ", "))});
     if (least > options.max_time)
       text += "warning: --max-time is too short for them, so the verdict will be VACUOUS at best\n";
-    if (total < budget)
-      more = fmt::format("; {} or more if the store is slow or needs much CPU",
-                         rough_duration(budget));
     total = std::min({total, std::max(least, budget), options.max_time});
+    // The schedule cannot know how much CPU the store takes, and so how many runs fit side by side.
+    if (total < budget) more = " to " + rough_duration(budget) + ", by the store's speed";
   } else if (text = overrun_warning(request, round); !text.empty()) {
     text += "\n";
   }
-  return text + fmt::format("expected duration: about {}, for up to {}, with {}{}\n",
-                            rough_duration(total), size_text(suite), jobs.text(), more);
+  return text + fmt::format("expected duration: {}{}{}, for up to {}, with {}\n",
+                            more.empty() ? "about " : "", rough_duration(total), more,
+                            size_text(suite), jobs.text());
 }
 
 }  // namespace
@@ -199,7 +206,7 @@ Result<void> print_suite(const CertifyOptions& options, Console& console) {
   const auto runs = shows_runs ? runs_text(*suite) : std::string();
   if (!runs) return runs.error();
   console.say(plan_section("warning", unmatched_names(*suite, options.known_failures)) +
-              scope_text(best_conclusion(request, *suite), console.verbose()) + *runs +
+              scope_text(*suite, best_conclusion(request, *suite), console.verbose()) + *runs +
               duration_text(request, *suite, options) +
               (console.verbose() ? "" : "-v lists every test case and item\n"));
   return {};

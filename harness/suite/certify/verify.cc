@@ -56,7 +56,7 @@ class Verification {
     for (const std::string& line : broken_seals(document_, certificate_, folder_)) say(line);
     if (released_ && !wrong_) warn_of_todays_verdict();
     if (unaudited_ > 0)
-      console_.say(fmt::format("note: an earlier release recorded {}, without the final audit", counted(unaudited_, "run", "runs")));
+      console_.say(fmt::format("note: an earlier release recorded {}, without the recovery check", counted(unaudited_, "run", "runs")));
     console_.say(counted(same_, "history", "histories") + " checked again with the same verdict" +
                  (different_ > 0 ? fmt::format(", {} with a mismatch", different_) : "") +
                  (pruned_ > 0 ? fmt::format(", {} pruned and not checked again", pruned_) : "") +
@@ -285,7 +285,7 @@ class Verification {
     for (size_t i = 0; i < std::min(rows.size(), derived_rows.size()); ++i) {
       const GuaranteeResult& row = certificate_.assessment.actual.guarantees[i];
       if (released_ && !released::is_comparable(row)) continue;
-      compare(fmt::format("clause {}", info_of(row.guarantee).id), rows[i], derived_rows[i],
+      compare(fmt::format("guarantee {}", info_of(row.guarantee).id), rows[i], derived_rows[i],
               {"id", "word", "level", "accepted", "cells", "operations", "faults_bit", "recoveries", "threats"});
     }
     const std::vector<InventoryItem>& items = certificate_.inventory.items;

@@ -143,7 +143,7 @@ ExitCode publish_comparison(const TargetComparison& comparison, const std::strin
   const std::string end = fmt::format("{}Verdict: {}{}\nNext: {}",
                                       written ? "Report: " + folder + "/comparison.html\n" : "",
                                       report::printable(comparison_verdicts(comparison)),
-                                      console.verbose() ? "" : ". Add -v for all figures.",
+                                      console.verbose() ? "" : ". Add -v for all metrics.",
                                       report::printable(command_after(comparison, folder)));
   const TextOptions screen = console.text_options();
   console.say(comparison_summary_text(comparison, screen) + end,

@@ -32,20 +32,20 @@ constexpr std::string_view kProfileSchema = R"json({
     "description": {"type": "string"},
     "extends": {"type": "string", "title": "a built-in profile, or a file relative to this one"},
     "without": {"type": "array", "items": {"type": "string"}, "title": "cases and negative controls that are not inherited, and generated cases that are not wanted"},
-    "cover": {"type": "object", "title": "generates cases for all that the target declares and no case tests; spec members and a fallback for them"},
+    "cover": {"type": "object", "title": "generates cases for all that the target declares and no case tests; fields of a run file and a fallback for them"},
     "removed": {"type": "array", "title": "in a certificate's copy: the cases that `without` took out",
                 "items": {"type": "object", "required": ["name"], "properties": {"name": {"type": "string"}}}},
     "jobs_per_core": {"type": "number", "title": "the most concurrent runs per CPU core (default 1)"},
     "pack": {"type": "boolean", "title": "let test cases share clusters and faults"},
-    "later_episodes": {"type": "boolean", "title": "after the first round, add generated episodes to every case"},
+    "later_episodes": {"type": "boolean", "title": "after the first round, add generated scenarios to every case"},
     "rounds": {"type": "integer", "minimum": 1, "maximum": 1000000,
                "title": "default 1, or unlimited with time_budget"},
     "time_budget": {"type": "string", "title": "such as 40m; the first round always completes"},
     "target_time": {"type": "string", "title": "such as 5m; only the test cases that a guarantee needs may end later"},
     "allow_untested": {"type": "string", "title": "as --allow-untested, such as power-loss"},
-    "defaults": {"type": "object", "title": "spec members (`assay schema spec`) for every case"},
+    "defaults": {"type": "object", "title": "fields of a run file (`assay schema spec`) for every case"},
     "cases": {"type": "array", "title": "required unless the profile extends another", "items": {
-      "title": "all other members are spec members",
+      "title": "all other fields are fields of a run file",
       "type": "object",
       "required": ["name"],
       "properties": {
@@ -70,7 +70,7 @@ constexpr std::string_view kProfileSchema = R"json({
       }
     }},
     "negative_controls": {"type": "array", "items": {
-      "title": "a broken store that must violate a clause; all other members are spec members",
+      "title": "a broken store that must violate a guarantee; all other fields are fields of a run file",
       "type": "object",
       "required": ["name", "target", "clause"],
       "properties": {

@@ -25,7 +25,7 @@ Result<NightState> parse_night_state(const std::string& path) {
   for (const Value& item : items_in((*document)["failures"])) {
     state.failures.push_back({std::string(item.text_or("fingerprint", ""))});
     const auto parsed =
-        parse_spec(item["spec"].to_json(), path + ", in a spec", state.failures.back().spec);
+        parse_spec(item["spec"].to_json(), path + ", in a run file", state.failures.back().spec);
     if (!parsed) return parsed.error();
   }
   return state;

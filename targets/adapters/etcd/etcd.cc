@@ -19,7 +19,6 @@
 namespace assay {
 namespace {
 
-constexpr const char* kDrawn = "drawn";
 constexpr const char* kCompactionOff = "off";
 constexpr const char* kEtcdDefault = "default";
 constexpr int64_t kElectionMsMax = 50'000;  // etcd's own limits
@@ -223,8 +222,8 @@ Result<std::unique_ptr<Target>> make(const TargetInfo::Settings& given, uint64_t
   const Rng rng = Rng(seed).stream("etcd");
   TargetSettings drawn;
   const auto number = [&](const std::string& name, int64_t max, const auto& draw) -> int64_t {
-    if (reader.text(name) != kDrawn)
-      return reader.number(name, 1, max, "drawn (random), or a whole number from 1 to " + std::to_string(max));
+    if (!asks_for_random(reader.text(name)))
+      return reader.number(name, 1, max, "random, or a whole number from 1 to " + std::to_string(max));
     const int64_t value = draw(rng.stream(name));
     drawn.emplace_back(name, std::to_string(value));
     return value;
@@ -263,13 +262,13 @@ Result<std::unique_ptr<Target>> make(const TargetInfo::Settings& given, uint64_t
   });
 
   settings.compaction = reader.text("compaction");
-  if (settings.compaction == kDrawn) {
+  if (asks_for_random(settings.compaction)) {
     // By revisions it compacts every five minutes only: too rare to be drawn.
     constexpr const char* kChoices[] = {kCompactionOff, kCompactionOff, "periodic:2s", "periodic:10s"};
     settings.compaction = kChoices[rng.stream("compaction").below(std::size(kChoices))];
     drawn.emplace_back("compaction", settings.compaction);
   } else if (!is_compaction(settings.compaction)) {
-    reader.expected("compaction", "drawn (random), off, or a policy such as periodic:10s or revision:1000");
+    reader.expected("compaction", "random, off, or a policy such as periodic:10s or revision:1000");
   }
   if (reader.mistake()) return *reader.mistake();
   return std::unique_ptr<Target>(std::make_unique<EtcdTarget>(std::move(settings), std::move(drawn), rng));
@@ -286,11 +285,11 @@ TargetInfo etcd_target() {
           {
               {"program", "etcd", "program name in PATH, or a path"},
               {"verify", "false", "turn on etcd's own consistency checks (ETCD_VERIFY; from 3.5 on)", false, {}, {"true"}},
-              {"snapshot-count", kDrawn, "entries between snapshots (drawn: random, 100 to 10000)", false, {},
+              {"snapshot-count", kDrawn, "entries between snapshots (drawn: at random, 100 to 10000)", false, {},
                {"20", "100"}, "100000", {{kFrequentSnapshots, {"20"}}, {kSmallStorage, {"100"}}}},
-              {"heartbeat-ms", kDrawn, "leader heartbeat interval (drawn: random, 50 to 100)", false, {}, {}, "100",
+              {"heartbeat-ms", kDrawn, "leader heartbeat interval (drawn: at random, 50 to 100)", false, {}, {}, "100",
                {{kFastElections, {"50"}}, {kSlowElections, {"100"}}}},
-              {"election-timeout-ms", kDrawn, "election timeout (drawn: random, 500 to 1000)", false, {}, {}, "1000",
+              {"election-timeout-ms", kDrawn, "election timeout (drawn: at random, 500 to 1000)", false, {}, {}, "1000",
                {{kFastElections, {"300"}}, {kSlowElections, {"1000"}}}},
               {"compaction", kDrawn, "auto-compaction: off, periodic:TIME or revision:N (drawn: "
                                      "random)", false, {},

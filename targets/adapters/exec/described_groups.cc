@@ -125,7 +125,7 @@ class GroupsReader {
     for (const Value& name : order.as_array()) {
       const auto group = std::ranges::find(groups_, name.as_text(), &NodeGroup::kind);
       expect(group != groups_.end() && group->type != GroupType::kExternal, {"upgrade_order"},
-             fmt::format(R"(expected a member of "groups" that is not external, found {:.60})",
+             fmt::format(R"(expected a field of "groups" that is not external, found {:.60})",
                          name.to_json()));
       expect(std::ranges::count(order.as_array(), name) == 1, {"upgrade_order"},
              fmt::format("expected each group once, found a second {:.60}", name.to_json()));
@@ -138,9 +138,8 @@ class GroupsReader {
     for (const Value& name : after.as_array()) {
       const auto other = std::ranges::find(groups_, name.as_text(), &NodeGroup::kind);
       if (other == groups_.end())
-        return expect(
-            false, {"groups", group.kind, "after"},
-            fmt::format(R"(expected a member of "groups", found {:.60})", name.to_json()));
+        return expect(false, {"groups", group.kind, "after"},
+                      fmt::format(R"(expected a field of "groups", found {:.60})", name.to_json()));
       group.stage = std::max(group.stage, other->stage + 1);
     }
     expect(group.stage < std::ssize(groups_), {"groups", group.kind, "after"},

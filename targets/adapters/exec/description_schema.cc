@@ -96,7 +96,7 @@ static std::string cluster_members() {
     "ports": {"description": "names for {port:NAME}", "type": "array", "maxItems": 16, "items": {"type": "string"}},
     "shares_hosts": {"description": "a node listens only on the ports that Assay gives it, and no command touches anything else of its host, so that several clusters can share SSH hosts", "type": "boolean"},
     "groups": {
-      "description": "kinds of node, such as shards and routers; a group may also replace the members from image to diagnose",
+      "description": "kinds of node, such as shards and routers; a group may also replace the fields from image to diagnose",
       "type": "object",
       "additionalProperties": {
         "type": "object",
@@ -155,7 +155,7 @@ static std::string cluster_members() {
           },
           "once": {"description": "true: it works once in a cluster's life, as a migration does; false: it must work again after every fault", "type": "boolean"},
           "online": {"description": "true: the store must keep serving while it runs; false: the store may stop meanwhile", "type": "boolean"},
-          "rebuilds": {"description": "it discards its node's copy of the data, so no episode destroys another copy meanwhile", "type": "boolean"},
+          "rebuilds": {"description": "it discards its node's copy of the data, so no scenario destroys another copy meanwhile", "type": "boolean"},
           "group": {"description": "the only kind of group on whose nodes it runs; default: every data group", "type": "string"},
           "victims": {"description": "the nodes on which it runs; default one; leader needs at least two nodes", "$ref": "#/$defs/victims"},
           "within": {"description": "the time limit of each command; default 10s, at most 5m", "$ref": "#/$defs/duration"}
@@ -175,7 +175,7 @@ static std::string cluster_members() {
           "begin": {"description": "starts the fault", "$ref": "#/$defs/command"},
           "end": {"description": "ends it, and succeeds even if it is not active", "$ref": "#/$defs/command"},
           "verify": {"description": "exits 0 if it is active, and 1 if not", "$ref": "#/$defs/command"},
-          "daemon": {"description": "instead of commands, the one server of a node to signal: start, or a member of daemons", "type": "string"},
+          "daemon": {"description": "instead of commands, the one server of a node to signal: start, or a field of daemons", "type": "string"},
           "signal": {"description": "what that server gets, but not its children; the heal starts or resumes it", "enum": ["KILL", "STOP"]},
           "group": {"description": "the only kind of group that it strikes; default: every data group", "type": "string"},
           "victims": {"description": "the selectors to draw from where --nemesis names none", "$ref": "#/$defs/victims"},
@@ -274,7 +274,7 @@ std::string_view description_schema() {
           "default": {"description": "its value without --set", "type": "string"},
           "values": {"description": "the only values allowed", "type": "array", "minItems": 1, "items": {"type": "string"}},
           "summary": {"description": "what it sets, in a few words", "type": "string"},
-          "roles": {"description": "for each tuning of `assay list roles` that the option serves, its values; the seed picks one", "type": "object",
+          "roles": {"description": "for each preset of `assay list presets` that the option serves, its values; the seed picks one", "type": "object",
                     "additionalProperties": {"type": "array", "minItems": 1, "items": {"type": "string"}}},
           "changeable": {"description": "values among which a node that has data may change at an orderly restart, while the others keep theirs", "type": "array", "minItems": 1, "maxItems": 64, "items": {"type": "string"}},
           "stress": {"description": "short for roles.stress: values that force rare paths", "type": "array", "minItems": 1, "items": {"type": "string"}},
@@ -294,7 +294,7 @@ std::string_view description_schema() {
       }
     },
     "layouts": {
-      "description": "ways to deploy the store, which the option layout chooses among; each may replace the members from image to faults",
+      "description": "ways to deploy the store, which the option layout chooses among; each may replace the fields from image to faults",
       "type": "object",
       "additionalProperties": {
         "type": "object",

@@ -217,7 +217,7 @@ TEST(ExecDescription, MistakesAreNamedWithLineAndColumn) {
       {R"("harmless": [" "])", "s.json:2:15: harmless.0: ", "expected part of one log line"},
       {R"("upgrade_order": [])", "s.json:2:19: upgrade_order: ", "expected \"groups\" beside it"},
       {R"("supervisor": {"restart_on": [1], "delay": "1m"})", "s.json:2:45: supervisor.delay: ", "expected at most 5"},
-      {R"("colour": 1)", "s.json:2:2: ", "unknown member \"colour\""},
+      {R"("colour": 1)", "s.json:2:2: ", "unknown field \"colour\""},
       {R"("start": "x")", "s.json:2:11: start: ", "expected array, found \"x\""},
       {R"("start": [])", "s.json:2:11: start: ", "expected at least 1 items, found 0"},
       {R"("start": ["x", 3])", "s.json:2:17: start.1: ", "expected string, found 3"},
@@ -231,18 +231,18 @@ TEST(ExecDescription, MistakesAreNamedWithLineAndColumn) {
       {R"("files": {"a": ["1\nx {\ny\n}"]})", "s.json:2:18: files.a.0: ", "{{ for a brace"},
       {R"("files": {"a": {"template": "none"}})", "s.json:2:", "expected a readable template"},
       {R"("name": "my store")", "s.json:2:10: name: ", "expected letters, digits"},
-      {R"("claims": {})", "s.json:2:12: claims: ", "expected a member \"read\", found none"},
+      {R"("claims": {})", "s.json:2:12: claims: ", "expected a field \"read\", found none"},
       {R"("claims": {"read": "fresh"})",
        "s.json:2:21: claims.read: ", "expected linearizable, sequential, stale or read-after-write, found \"fresh\""},
-      {R"("claims": {"read": "stale", "reads": 1})", "s.json:2:30: ", "unknown member \"reads\""},
+      {R"("claims": {"read": "stale", "reads": 1})", "s.json:2:30: ", "unknown field \"reads\""},
       {R"("claims": {"read": "stale", "election_timeout_min": "1s"})",
        "s.json:2:", "expected a \"status\""},
       {R"("ready": {"within": "soon"})", "s.json:2:22: ready.within: ", "expected a duration such as"},
       {R"("ready": {"tcp": false})", "s.json:2:11: ready: ", "expected a \"command\""},
       {R"("ops": ["red"])", "s.json:2:10: ops.0: ", "expected read, write"},
-      {R"("errors": {"x": {}})", "s.json:2:18: errors.x: ", "expected a member \"definite\""},
+      {R"("errors": {"x": {}})", "s.json:2:18: errors.x: ", "expected a field \"definite\""},
       {R"("faults": {"x": {"begin": ["a"], "end": ["b"]}})",
-       "s.json:2:18: faults.x: ", "expected a member \"verify\""},
+       "s.json:2:18: faults.x: ", "expected a field \"verify\""},
       {R"("faults": {"kill": {"begin": ["a"], "end": ["b"], "verify": ["c"]}})",
        "s.json:2:13: faults.kill: ", "expected a name that no built-in fault"},
       {R"("faults": {"x": {"effect": "kill", "begin": ["a"], "verify": ["c"]}})",
@@ -260,7 +260,7 @@ TEST(ExecDescription, MistakesAreNamedWithLineAndColumn) {
     EXPECT_EQ(error.message.find('\n'), std::string::npos);
   }
   EXPECT_THAT(error_of("{\n  \"name\": \"x\"\n}").message,
-              StartsWith("s.json:1:1: expected a member \"start\", found none"));
+              StartsWith("s.json:1:1: expected a field \"start\", found none"));
   EXPECT_THAT(error_of("[]").message, StartsWith("s.json:1:1: expected object"));
   EXPECT_THAT(error_of("{\n  \"name\": }").message, StartsWith("s.json:2:11: not JSON"));
   EXPECT_THAT(error_of("").message, StartsWith("s.json:1:1: expected JSON, found an empty file"));

@@ -29,7 +29,7 @@ void read_fault_victims(DescriptionReader& in, const Value& fault, DescribedFaul
   if (own.reach.kind.empty() ||
       std::ranges::none_of(in.groups, [&](const auto& group) { return own.reach.covers(group); }))
     in.wrong({own.is_action() ? "actions" : "faults", own.kind, "group"},
-             fmt::format(R"(expected a member of "groups" that is not external, found {:.60})",
+             fmt::format(R"(expected a field of "groups" that is not external, found {:.60})",
                          fault["group"].to_json()));
 }
 
@@ -44,7 +44,7 @@ void read_fault_commands(DescriptionReader& in, const Value& json, DescribedFaul
   own.daemon = fault.text_or("daemon", "");
   if ((own.daemon == kStartDaemon) != json["daemons"][own.daemon].is_null())
     in.wrong({"faults", own.kind, "daemon"},
-             fmt::format(R"(expected either "start" or a member of "daemons"{}, found {:.60})",
+             fmt::format(R"(expected either "start" or a field of "daemons"{}, found {:.60})",
                          in.groups.empty() ? "" : " of the group " + in.group_kind,
                          fault["daemon"].to_json()));
   const auto made = daemon_fault_commands(

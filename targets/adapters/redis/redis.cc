@@ -14,7 +14,6 @@
 namespace assay {
 namespace {
 
-constexpr const char* kDrawn = "drawn";
 constexpr int64_t kMsMax = 3'600'000;
 constexpr int64_t kReplicasMax = 63;
 
@@ -143,8 +142,8 @@ Result<std::unique_ptr<Target>> make_redis(const TargetSettings& given, uint64_t
   SettingsReader reader("redis", given);
   TargetSettings drawn;
   const auto time_ms = [&](const std::string& name, int64_t low, int64_t high) {
-    if (reader.text(name) != kDrawn)
-      return reader.number(name, 1, kMsMax, "drawn (random), or a whole number from 1 to " + std::to_string(kMsMax));
+    if (!asks_for_random(reader.text(name)))
+      return reader.number(name, 1, kMsMax, "random, or a whole number from 1 to " + std::to_string(kMsMax));
     const int64_t value = Rng(seed).stream("redis").stream(name).between(low, high);
     drawn.emplace_back(name, std::to_string(value));
     return value;
@@ -176,9 +175,9 @@ TargetInfo redis_target() {
               {"sentinel", "redis-sentinel", "Sentinel program name in PATH, or a path"},
               {"wait", "0", "replicas that must have a change before it is acknowledged (WAIT)"},
               {"down-after-ms", kDrawn,
-               "silence after which a Sentinel marks a node down (drawn: random, 500 to 1000)", false, {}, {}, "1000",
+               "silence after which a Sentinel marks a node down (drawn: at random, 500 to 1000)", false, {}, {}, "1000",
                {{OptionRole::kFastElections, {"500"}}, {OptionRole::kSlowElections, {"1000"}}}},
-              {"failover-timeout-ms", kDrawn, "Sentinel failover timeout (drawn: random, 2000 to "
+              {"failover-timeout-ms", kDrawn, "Sentinel failover timeout (drawn: at random, 2000 to "
                                               "4000)", false, {}, {}, "3000"},
               {.name = "aof-rewrite-bytes",
                .fallback = std::to_string(RedisLogSizes().rewrite_bytes),

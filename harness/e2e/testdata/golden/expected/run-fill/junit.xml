@@ -11,8 +11,8 @@
       <property name="errors" value="26 refused (6% of all operations: &quot;connection refused&quot;), 6 unknown, 3 mismatch"/>
       <property name="environment" value="simulator, Linux 6.1.0, 2 cores"/>
       <property name="started" value="2027-01-03T15:10:41Z"/>
-      <property name="cluster" value="11 s old, with 89 keys (under 0.1 MB of fill)"/>
-      <property name="fill" value="64 keys of the fill were read back"/>
+      <property name="cluster" value="11 s old, with 89 keys (under 0.1 MB preloaded)"/>
+      <property name="preloaded" value="64 keys of the fill were read back"/>
       <property name="verdict" value="valid"/>
       <property name="folder" value="runs/fill"/>
       <property name="rerun" value="assay rerun runs/fill"/>
