@@ -145,19 +145,24 @@ endfunction()
 # assay_program(NAME MAIN [DEPS library...] ...). STATIC ones run on nodes that have no libraries.
 # They are stripped unless they keep their SYMBOLS, for thread stalls and code coverage.
 # PORTABLE ones are static whatever the options, with the archives of assay_dependency.
+# QUICK_START ones use those archives too, if the system has them all.
 # EXTRA ones are not among `programs`, which `./assay` builds before every command.
 function(assay_program name main)
-  cmake_parse_arguments(PARSE_ARGV 2 P "STATIC;SYMBOLS;PORTABLE;EXTRA;PLANTED" "" "DEPS")
+  cmake_parse_arguments(PARSE_ARGV 2 P "STATIC;SYMBOLS;PORTABLE;QUICK_START;EXTRA;PLANTED" "" "DEPS")
   if(ASSAY_FUZZ)
     return()
   endif()
   add_executable(${name} ${main})
   assay_precompiled(${name} library_headers)
   target_link_libraries(${name} PRIVATE ${P_DEPS})
-  set_target_properties(${name} PROPERTIES ASSAY_PLANTED ${P_PLANTED} ASSAY_PORTABLE ${P_PORTABLE}
+  set_target_properties(${name} PROPERTIES ASSAY_PLANTED ${P_PLANTED} ASSAY_ARCHIVES ${P_PORTABLE}
                                            EXCLUDE_FROM_ALL ${P_PORTABLE})
   if(P_PORTABLE OR (P_STATIC AND ASSAY_STATIC AND NOT ASSAY_SANITIZE))
     target_link_options(${name} PRIVATE -static $<IF:$<BOOL:${P_SYMBOLS}>,-Wl$<COMMA>--strip-debug,-s> -Wl,--gc-sections)
+  endif()
+  if(P_QUICK_START AND ASSAY_ARCHIVES_LINK AND ASSAY_STATIC AND NOT ASSAY_SANITIZE)
+    set_target_properties(${name} PROPERTIES ASSAY_ARCHIVES ON)
+    target_link_options(${name} PRIVATE -no-pie -static-libstdc++ -static-libgcc -Wl,--gc-sections)
   endif()
   if(NOT P_EXTRA)
     add_dependencies(programs ${name})

@@ -60,12 +60,20 @@ file(CONFIGURE OUTPUT archives_trial.cc CONTENT "int main() {}\n")
 add_executable(archives-trial EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/archives_trial.cc)
 target_link_libraries(archives-trial archives -static -Wl,-u,SSL_new,-u,RAND_bytes,-u,libssh2_init,-u,grpc_init)
 
-# assay_dependency(NAME library...): these libraries, or the archives in a PORTABLE program.
+# Loading their fifty shared objects takes longer than checking a small history. The C library stays
+# shared in such a QUICK_START program, because it finds hosts and users through the machine's modules.
+if(ASSAY_STATIC AND NOT ASSAY_SANITIZE)
+  try_compile(ASSAY_ARCHIVES_LINK SOURCE_FROM_CONTENT trial.cc "int main() {}"
+              LINK_OPTIONS -Wl,-u,SSL_new,-u,RAND_bytes,-u,libssh2_init,-u,grpc_init
+              LINK_LIBRARIES -Wl,--start-group ${archives} -Wl,--end-group)
+endif()
+
+# assay_dependency(NAME library...): these libraries, or the archives in a program that asks for them.
 function(assay_dependency name)
   add_library(${name}_shared INTERFACE)
   target_link_libraries(${name}_shared INTERFACE ${ARGN})
   add_library(${name} INTERFACE)
-  target_link_libraries(${name} INTERFACE $<IF:$<BOOL:$<TARGET_PROPERTY:ASSAY_PORTABLE>>,archives,${name}_shared>)
+  target_link_libraries(${name} INTERFACE $<IF:$<BOOL:$<TARGET_PROPERTY:ASSAY_ARCHIVES>>,archives,${name}_shared>)
 endfunction()
 assay_dependency(boost_process ${boost_process})
 assay_dependency(crypto OpenSSL::Crypto)

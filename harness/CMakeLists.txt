@@ -20,7 +20,7 @@ set(libraries ${PROJECT_SOURCE_DIR}/targets/adapters/libraries)
 assay_embed(harness_cli harness/cli/init.h starter_files ${starter}/starter.json ${starter}/*.py ${starter}/go/*.go
             ${starter}/go/workload/*.go ${starter}/java/*.java
             ${libraries}/python/*.py ${libraries}/go/*.go ${libraries}/java/*.java)
-assay_program(assay cli/main.cc PLANTED DEPS harness_cli)
+assay_program(assay cli/main.cc QUICK_START PLANTED DEPS harness_cli)
 # The packages' `assay`, which runs on any Linux.
 assay_program(assay-static "cli/main.cc;cli/static/runtime.cc" PORTABLE EXTRA PLANTED DEPS harness_cli)
 

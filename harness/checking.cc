@@ -13,6 +13,7 @@
 #include "checkers/history/header_member.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/own_calls.h"
+#include "checkers/history/reading_notes.h"
 #include "checkers/history/unfinished.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/program/workload_program.h"
@@ -20,6 +21,7 @@
 #include "harness/input_keys.h"
 #include "harness/rechecks.h"
 #include "harness/type_mismatch.h"
+#include "harness/unused_fields.h"
 
 namespace assay {
 namespace {
@@ -128,16 +130,53 @@ ReadFor reader_of(WorkloadProgram* program) {
   return program->traits().sees_results ? ReadFor::kProgramWithWholeCalls : ReadFor::kProgram;
 }
 
+// `earlier` is a reading of the same file, which may have been a pipe.
 Result<History> read_as_asked(const std::string& path, const Conventions& conventions,
-                              uint64_t memory_bytes) {
+                              const Budget& budget, const History* earlier = nullptr) {
   if (conventions.has_no_operations) return History();
-  return read_history(path, {.memory_bytes_max = memory_bytes,
-                             .format = conventions.format,
-                             .independent = conventions.independent,
-                             .order = conventions.order.value_or(EventOrder::kLines),
-                             .renumbers = conventions.order == EventOrder::kLines,
-                             .renames = conventions.renames,
-                             .read_for = reader_of(conventions.program)});
+  const ReadOptions options{.memory_bytes_max = budget.memory_bytes,
+                            .format = conventions.format,
+                            .independent = conventions.independent,
+                            .order = conventions.order.value_or(EventOrder::kLines),
+                            .renumbers = conventions.order == EventOrder::kLines,
+                            .renames = conventions.renames,
+                            .read_for = reader_of(conventions.program),
+                            .mapping = conventions.mapping,
+                            .jobs = budget.jobs};
+  if (std::error_code ignored; earlier == nullptr || (path != "-" && std::filesystem::is_regular_file(path, ignored)))
+    return read_history(path, options);
+  if (const auto& notes = earlier->header().reading; notes && notes->text)
+    return parse_history(*notes->text, earlier->source(), options);
+  return Error{.message = "a long pipe cannot be read again", .over_memory_limit = true};
+}
+
+Result<History> history_to_check(const std::string& path, const Conventions& conventions,
+                                 const Budget& budget, const History* earlier = nullptr) {
+  auto history = read_as_asked(path, conventions, budget, earlier);
+  if (!history) return history;
+  apply(conventions, *history);
+  if (auto fit = options_fit_transactions(*history, conventions); !fit) return fit.error();
+  use_model_names(*history);
+  if (conventions.key_field && conventions.program != nullptr &&
+      (conventions.program->traits().partitions ||
+       (conventions.program->traits().shares_keys && conventions.key_field != "none")))
+    return input_error(
+        "--key-field: expected a model of one key, found one that partitions the history itself");
+  if (conventions.key_field) history = keyed_by_field(*history, *conventions.key_field);
+  if (!history) return history;
+  if (auto meant = warn_of_initials(*history); !meant) return about_file(*history, meant.error());
+  return conventions.key ? only_key(*history, Symbol(*conventions.key)) : std::move(history);
+}
+
+Result<void> confirm_fields(const std::string& path, const Conventions& conventions, const Budget& budget, Checked& checked) {
+  const auto read_again = [&](const std::string& entry, std::optional<EventOrder> order) {
+    Conventions other = conventions;
+    other.mapping += "\n" + entry;
+    if (order) other.order = order;
+    return history_to_check(path, other, budget, &checked.history);
+  };
+  const Result<void> sure = confirm_unused_fields(checked.history, checked.verdict.safety, conventions.checkers, budget, read_again);
+  return sure ? sure : about_file(checked.history, sure.error());
 }
 
 // For a program and another tool's history: an error if a guess about keys has decided the verdict.
@@ -148,14 +187,12 @@ Result<void> confirm_keys(const std::string& path, Conventions conventions, cons
       conventions.key)
     return {};
   if (history[0].key().empty()) return confirm_one_state(checked.history, checked.verdict, budget);
-  if (std::error_code ignored; conventions.independent || history.warnings().empty() ||
-                               !std::filesystem::is_regular_file(path, ignored))
-    return {};
+  if (conventions.independent || history.warnings().empty()) return {};
   conventions.independent = false;
-  auto whole = read_as_asked(path, conventions, budget.memory_bytes);
+  auto whole = read_as_asked(path, conventions, budget, &history);
   if (!whole || !(*whole)[0].key().empty()) return {};
   apply(conventions, *whole);
-  return confirm_pairs_are_keyed(*whole, checked.verdict, budget);
+  return confirm_pairs_are_keyed(checked.history, *whole, checked.verdict, budget);
 }
 
 Budget memory_and_jobs(const CheckLimits& limits) {
@@ -209,23 +246,9 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
   const auto start = Clock::now();
   Budget budget = memory_and_jobs(limits);
   budget.program = conventions.program;
-  auto history = read_as_asked(path, conventions, budget.memory_bytes);
+  budget.explains = limits.explains;
+  auto history = history_to_check(path, conventions, budget);
   if (!history) return history.error();
-  apply(conventions, *history);
-  if (auto fit = options_fit_transactions(*history, conventions); !fit) return fit.error();
-  use_model_names(*history);
-  if (conventions.key_field && conventions.program != nullptr &&
-      (conventions.program->traits().partitions ||
-       (conventions.program->traits().shares_keys && conventions.key_field != "none")))
-    return input_error(
-        "--key-field: expected a model of one key, found one that partitions the history itself");
-  if (conventions.key_field) history = keyed_by_field(*history, *conventions.key_field);
-  if (!history) return history.error();
-  if (auto meant = warn_of_initials(*history); !meant) return about_file(*history, meant.error());
-  if (conventions.key) {
-    history = only_key(*history, Symbol(*conventions.key));
-    if (!history) return history.error();
-  }
   checked.history = std::move(*history);
   checked.read_time = since(start);
   const Nanos time = limits.time_for(static_cast<int64_t>(checked.history.size()));
@@ -250,6 +273,7 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
   auto verdict = check_history(checked.history, conventions.checkers, budget, proof);
   if (!verdict) return about_file(checked.history, verdict.error());
   checked.verdict = std::move(*verdict);
+  if (auto sure = confirm_fields(path, conventions, budget, checked); !sure) return sure.error();
   if (conventions.program != nullptr) {  // the conventions below are those of built-in models
     if (order_in_doubt) confirm_in_time_order(checked.history, conventions.checkers, budget, checked.verdict);
     if (auto sure = confirm_keys(path, conventions, budget, checked); !sure)

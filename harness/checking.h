@@ -28,6 +28,7 @@ struct Conventions {
   std::optional<bool> independent;    // are values [key value]? as in ReadOptions
   std::optional<EventOrder> order;    // none: lines, but unknown if the times give another verdict
   std::vector<std::pair<std::string, std::string>> renames;  // as in ReadOptions
+  std::string mapping;                                       // as in ReadOptions
   std::vector<std::string> consistency_models;  // of transactions
   std::vector<std::string> default_consistency_models;  // the same, but no error for other histories
   std::vector<std::string> anomalies;           // prohibited beside those of the models
@@ -48,6 +49,7 @@ struct CheckLimits {
   bool time_includes_reading = false;
   uint64_t memory_bytes = 0;  // 0: 80 % of RAM
   int jobs = 0;               // 0: as many as CPUs
+  bool explains = true;       // as in Budget
   const std::atomic<bool>* interrupted = nullptr;
   std::function<void(Nanos)> has_read;  // called before checking, with the time allowed for it
   std::function<void()> refuted;   // called once the history is known to be invalid

@@ -57,12 +57,6 @@ Result<History> with_changed_calls(const History& history, const std::function<v
   return builder.build();
 }
 
-bool is_named_like_key(Symbol field) {
-  const std::string word = boost::to_lower_copy(std::string(field.text()));
-  return word.find("key") != std::string::npos ||
-         std::set<std::string_view>{"k", "name", "object", "path", "register"}.contains(word);
-}
-
 enum class KeySigns : uint8_t { kNamed, kStrong, kWeak, kNone };
 
 // A key is in every call, and has several values, which are not the names of the operations. The
@@ -101,18 +95,19 @@ void add_possible_keys(const History& history, const Value& input, PossibleKeys&
   }
 }
 
-struct Reading {
-  Safety safety = Safety::kUnknown;
-  std::vector<size_t> witness;
+}  // namespace
 
-  bool is_decided() const { return safety == Safety::kValid || safety == Safety::kInvalid; }
-  bool operator==(const Reading&) const = default;
-};
+bool is_named_like_key(Symbol field) {
+  const std::string word = boost::to_lower_copy(std::string(field.text()));
+  return word.find("key") != std::string::npos ||
+         std::set<std::string_view>{"k", "name", "object", "path", "register"}.contains(word);
+}
 
 // A wrong reading may be far harder to decide than the right one, or make the model throw.
-Reading try_reading(const Result<History>& history, Budget budget) {
-  if (!history) return {};
-  const auto program = budget.program->another();
+TriedReading try_reading(const Result<History>& history, Budget budget,
+                         const std::vector<std::string>& checkers) {
+  if (!history) return {.ran_out = history.error().over_memory_limit};
+  const auto program = budget.program != nullptr ? budget.program->another() : nullptr;
   const auto end =
       std::chrono::steady_clock::now() + std::chrono::milliseconds(10'000 + history->size());
   budget.program = program.get();
@@ -122,10 +117,11 @@ Reading try_reading(const Result<History>& history, Budget budget) {
     return exhausted() || std::chrono::steady_clock::now() > end;
   };
   // A single answer could outlast the budget, and cost the verdict that was already reached.
-  program->give_up_when(budget.exhausted);
-  const auto verdict = check_history(*history, {}, budget);
-  if (!verdict || program->failure()) return {};
-  return {verdict->safety, verdict->worst()->witness.value_or(Witness{}).operations};
+  if (program) program->give_up_when(budget.exhausted);
+  const auto verdict = check_history(*history, checkers, budget);
+  if (!verdict || (program && program->failure())) return {.ran_out = budget.exhausted()};
+  return {verdict->safety, verdict->worst()->witness.value_or(Witness{}).operations,
+          verdict->safety == Safety::kUnknown};
 }
 
 const char* reading_word(Safety safety) {
@@ -133,7 +129,10 @@ const char* reading_word(Safety safety) {
   return safety == Safety::kInvalid ? "not valid" : "undecided";
 }
 
-}  // namespace
+void warn_of_unsettled(History& history, const std::string& option) {
+  history.warn(fmt::format(
+      "the verdict may be another with {}; there was not enough time or memory to try", option));
+}
 
 Result<History> keyed_by_field(const History& history, const std::string& field) {
   if (field == "none") return with_changed_calls(history, [](Op& call) { call.key = {}; });
@@ -156,10 +155,10 @@ Result<void> confirm_one_state(History& history, const Verdict& verdict, const B
     history.warn(fmt::format(
         "all calls were checked against one state; --key-field {0} gives each {0} its own",
         named->second.text()));
-  if (fields.empty() || !Reading{verdict.safety}.is_decided()) return {};
-  const Reading whole = verdict.safety == Safety::kValid
-                            ? Reading{Safety::kValid}
-                            : try_reading(keyed_by_field(history, "none"), budget);
+  if (fields.empty() || !TriedReading{verdict.safety}.is_decided()) return {};
+  const TriedReading whole = verdict.safety == Safety::kValid
+                                 ? TriedReading{Safety::kValid}
+                                 : try_reading(keyed_by_field(history, "none"), budget);
   for (const auto& [signs, member] : fields) {
     const Symbol field = member;
     const std::string name(field.text());
@@ -167,8 +166,11 @@ Result<void> confirm_one_state(History& history, const Verdict& verdict, const B
     const Value first = member_at(history[0].argument(), name);
     const auto on_one_key = with_changed_calls(
         history, [&](Op& call) { call.value = with_member(call.value, field, first); });
-    if (try_reading(on_one_key, budget) != whole) continue;
-    const Reading keyed = try_reading(keyed_by_field(history, name), budget);
+    const TriedReading blind = try_reading(on_one_key, budget);
+    if (blind.ran_out && signs != KeySigns::kWeak)
+      warn_of_unsettled(history, "--key-field " + name);
+    if (blind != whole || blind.ran_out) continue;
+    const TriedReading keyed = try_reading(keyed_by_field(history, name), budget);
     if (keyed.safety == verdict.safety) continue;
     if (keyed.is_decided() && signs != KeySigns::kWeak)
       return input_error(fmt::format(
@@ -183,7 +185,7 @@ Result<void> confirm_one_state(History& history, const Verdict& verdict, const B
   return {};
 }
 
-Result<void> confirm_pairs_are_keyed(const History& whole, const Verdict& verdict,
+Result<void> confirm_pairs_are_keyed(History& history, const History& whole, const Verdict& verdict,
                                      const Budget& budget) {
   // A model of one key fails on whole pairs, which proves nothing. But a lock's [name token] may
   // well name its holder.
@@ -192,8 +194,9 @@ Result<void> confirm_pairs_are_keyed(const History& whole, const Verdict& verdic
     if (const Operation op = whole[id]; op.f().text() == "acquire" || op.f().text() == "lock")
       is_ambiguous =
           op.type() == OpType::kOk && !op.result().is_null() && op.result() != op.argument();
-  const Reading plain =
-      is_ambiguous ? try_reading(keyed_by_field(whole, "none"), budget) : Reading{};
+  const TriedReading plain =
+      is_ambiguous ? try_reading(keyed_by_field(whole, "none"), budget) : TriedReading{};
+  if (plain.ran_out) warn_of_unsettled(history, "--independent no");
   if (!plain.is_decided() || (plain.safety == Safety::kValid) == (verdict.safety == Safety::kValid))
     return {};
   return input_error(

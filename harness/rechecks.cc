@@ -108,19 +108,6 @@ std::vector<std::vector<Alternative>> combinations_of(const Alternatives& all) {
   return combined;
 }
 
-// Without keys, a field that is ignored may be what the writer meant as the key.
-void name_ignored_fields(const History& history, Verdict& verdict) {
-  if (history.size() == 0 || !history[0].key().empty()) return;
-  const Value extra = history[0].invoke_extra();
-  if (!extra.is_object()) return;
-  std::vector<std::string> names;
-  for (const auto& member : extra.as_object()) names.push_back(Value(member.first).to_json());
-  verdict.facts.emplace_back(
-      fact::kConvention,
-      fmt::format(R"(no operation has a "key", so all are on one object; ignored: {})",
-                  fmt::join(names, ", ")));
-}
-
 bool found_no_key(Symbol name, OpType type, Symbol error) {
   return type == OpType::kFail && name == f::read && error.text() == "key-does-not-exist";
 }
@@ -130,6 +117,7 @@ Result<History> with_absent_keys_read(const History& history) {
   builder.set_header(history.header());
   builder.set_source(history.source());
   builder.allow_decreasing_times();  // its warning is copied below
+  Position position = 0;
   Result<void> added;
   history.for_each_line([&](const Op& original) {
     Op line = original;
@@ -139,7 +127,7 @@ Result<History> with_absent_keys_read(const History& history) {
       line.value = {};
       line.error.reset();
     }
-    if (added) added = builder.add(line);
+    if (added) added = builder.add(line, history.place_of(position++));
   });
   if (!added) return added.error();
   for (const std::string& warning : history.warnings()) builder.warn(warning);
@@ -262,7 +250,6 @@ void name_weaker_levels(History& history, Budget budget, Verdict& verdict) {
 void name_clearing_options(History& history, const std::vector<std::string>& checkers,
                            const Budget& budget, Verdict& verdict) {
   if (txn_model_of(history) == TxnModel::kListAppend) return;  // lists have no conventions
-  if (!txn_model_of(history)) name_ignored_fields(history, verdict);
   const HistoryHeader original = history.header();
   for (const std::vector<Alternative>& combination : combinations_of(alternatives_for(history))) {
     if (budget.exhausted()) return;

@@ -347,6 +347,8 @@ constexpr std::string_view kResult = R"json({
             "node": {"type": "string"},
             "argument": {},
             "result": {},
+            "line": {"title": "of its invocation, in a file outside a run folder", "type": "integer"},
+            "process_name": {"title": "in that file, if it is not the number", "type": "string"},
             "invoked_ns": {"type": "integer"},
             "returned_ns": {"type": "integer"}
           }
@@ -397,6 +399,8 @@ constexpr std::string_view kResult = R"json({
         "additionalProperties": {"type": "integer", "minimum": 0}
       }
     },
+    "mapping": {"title": "of a file without a header: the roles of fields with other names", "type": "array", "items": {"type": "string"}},
+    "unused_fields": {"title": "of such a file", "type": "array", "items": {"type": "string"}},
     "read_ms": {"type": ["number", "null"]},
     "check_ms": {"type": ["number", "null"]},
     "decide_ms": {"type": ["number", "null"], "title": "the part of check_ms that found the model's verdict, without input validation, witnesses and other checkers"},

@@ -22,6 +22,7 @@
 namespace assay {
 
 class History;
+struct ReadingNotes;  // checkers/history/reading_notes.h
 struct PolledRecord;  // checkers/history/message_calls.h
 struct TxnSteps;  // checkers/history/txn_steps.h
 
@@ -125,6 +126,7 @@ struct HistoryHeader {
   uint64_t seed = 0;
   Value raw;                         // the whole line as an object, unknown fields included
   HistoryOrigin origin = HistoryOrigin::kAssay;  // "origin": "jepsen"
+  std::shared_ptr<ReadingNotes> reading;  // only of a file without a header; never written
 
   // The initial value of a key: initial itself, or its member of that name when it is an object.
   Value initial_of(Symbol key) const;

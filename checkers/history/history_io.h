@@ -65,6 +65,10 @@ struct ReadOptions {
   bool renumbers = false;
   std::vector<std::pair<std::string, std::string>> renames = {};  // of operations: the file's, ours
   ReadFor read_for = ReadFor::kBuiltInModel;
+  // What the fields of another tool's records mean, such as "key=partition,info=ok:false"
+  // (docs/histories.md).
+  std::string mapping = {};
+  int jobs = 1;  // threads that may read JSON Lines
 };
 
 // path "-" is standard input. Streams: memory is that of the history, not of the file.

@@ -11,12 +11,14 @@
 namespace assay {
 namespace {
 
+// Without initial values, so that the unused part of a chunk takes no memory.
 struct Entry {
-  const char* text = nullptr;
-  uint32_t size = 0;
+  const char* text;
+  uint32_t size;
 };
 
 // One slot of a hash table: the upper half of the hash and the id, published together. 0: free.
+// That half also gives the slot's position, so the table grows without reading any text.
 struct Table {
   explicit Table(size_t slot_count)
       : slots(new std::atomic<uint64_t>[slot_count]()), mask(slot_count - 1) {}
@@ -44,7 +46,9 @@ uint64_t hash_text(std::string_view text) {
   for (; left >= 8; p += 8, left -= 8) hash = mix(hash ^ load64(p), kOdd);
   if (left > 0) {
     uint64_t tail = 0;
-    std::memcpy(&tail, p, left);
+    if (text.size() >= 8) tail = load64(p + left - 8);
+    for (size_t i = 0; text.size() < 8 && i < left; ++i)
+      tail = tail << 8 | static_cast<unsigned char>(p[i]);
     hash = mix(hash ^ tail, 0xd1b54a32d192ed03);
   }
   return mix(hash, 0xa0761d6478bd642f);
@@ -101,7 +105,7 @@ class Interner {
 
   uint32_t find(const Table* table, uint64_t hash, std::string_view text) const {
     if (table == nullptr) return 0;
-    for (size_t i = hash & table->mask;; i = (i + 1) & table->mask) {
+    for (size_t i = hash >> 32 & table->mask;; i = (i + 1) & table->mask) {
       const uint64_t slot = table->slots[i].load(std::memory_order_acquire);
       if (slot == 0) return 0;
       if ((slot ^ hash) >> 32 != 0) continue;
@@ -159,13 +163,14 @@ class Interner {
     auto* table = new Table(size);
     add_bytes(size * sizeof(uint64_t));
     table->older = old;
-    for (uint32_t id = 1; id < last_id_; ++id)
-      put(table, hash_text(text(id)), id, std::memory_order_relaxed);
+    for (size_t i = 0; old != nullptr && i <= old->mask; ++i)
+      if (const uint64_t slot = old->slots[i].load(std::memory_order_relaxed); slot != 0)
+        put(table, slot, static_cast<uint32_t>(slot), std::memory_order_relaxed);
     table_.store(table, std::memory_order_release);
   }
 
   static void put(Table* table, uint64_t hash, uint32_t id, std::memory_order order) {
-    size_t i = hash & table->mask;
+    size_t i = hash >> 32 & table->mask;
     while (table->slots[i].load(std::memory_order_relaxed) != 0) i = (i + 1) & table->mask;
     table->slots[i].store((hash >> 32 << 32) | id, order);
   }
@@ -174,7 +179,7 @@ class Interner {
 
   std::array<std::atomic<Entry*>, 33 - kFirstChunkBits> chunks_{};
   std::atomic<Table*> table_{nullptr};
-  std::atomic<uint64_t> bytes_{0};
+  alignas(64) std::atomic<uint64_t> bytes_{0};  // what follows changes while others read the above
   mutable std::mutex mutex_;
   uint32_t last_id_ = 0;
   char* arena_ = nullptr;

@@ -242,7 +242,7 @@ Verdict check_linearizable(const History& history, const Budget& budget,
   keys.judge();
   const std::vector<size_t> invalid = keys.with(Outcome::kInvalid);
   budget.on_phase(invalid.empty() ? CheckPhase::kDecided : CheckPhase::kRefuted);
-  if (!invalid.empty() && !budget.explains) return {.name = verdict.name, .safety = Safety::kInvalid};
+  if (!invalid.empty() && !budget.explains) return without_witness(verdict);
   count_parts(history, keys.groups, keys.results, verdict);
   add_conventions(history, *model, verdict);
   const std::string_view claim = read_claim(history.header());

@@ -61,4 +61,10 @@ Verdict undecided_part(std::string name, const std::string& where, size_t operat
   return verdict;
 }
 
+inline Verdict without_witness(const Verdict& verdict) {
+  return {.name = verdict.name,
+          .safety = Safety::kInvalid,
+          .reason = "the history is not linearizable"};
+}
+
 }  // namespace assay::linearizable

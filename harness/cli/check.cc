@@ -50,6 +50,9 @@ Result<Conventions> conventions_of(const CheckArgs& args) {
   auto renames = renames_of(args.read);
   if (!renames) return renames.error();
   conventions.renames = std::move(*renames);
+  auto mapping = mapping_of(args.read);
+  if (!mapping) return mapping.error();
+  conventions.mapping = std::move(*mapping);
   conventions.total_amount = args.total_amount;
   conventions.negative_balances = args.negative_balances;
   conventions.prove = args.proof.has_value();
@@ -345,6 +348,8 @@ int check_verb(const CheckArgs& args) {
     watchdog.reset();
     watchdog = enforce(from_now, *outputs, at_limit);
   };
+  // One line has no room for a witness, unless something else is written too.
+  limits->explains = args.voice.verbosity >= 0 || args.voice.json || args.out || args.proof || *folder;
   auto checked = check_file(file, *conventions, *limits);
   if (!checked) {
     watchdog.reset();

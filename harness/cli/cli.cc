@@ -176,6 +176,11 @@ void add_read(CLI::App& app, ReadArgs& read) {
       ->delimiter(',')
       ->allow_extra_args(false)
       ->type_name("OLD=NEW,...");
+  app.add_option("--map", read.mappings,
+                 "what the fields of the records mean, as in f=input.kind,key=partition,info=ok:false, or a file "
+                 "of such entries (see `assay explain mapping`)")
+      ->allow_extra_args(false)
+      ->type_name("ROLE=FIELD,...|FILE");
   app.add_option("--memory", read.memory, "memory limit, such as 8G (default 80% of RAM)")
       ->type_name("SIZE");
 }
@@ -926,6 +931,10 @@ CommandInfo describe_command_line() { return Cli(0, nullptr).describe(); }
 
 bool command_line_parses(int argc, char** argv) { return Cli(argc, argv).parse().value_or(kExitValid) == kExitValid; }
 
-int command_line(int argc, char** argv) { return Cli(argc, argv).main(); }
+int command_line(int argc, char** argv) {
+  // The parser would throw, and a static program's first exception takes longer than all the rest.
+  if (argc == 2 && std::string_view(argv[1]) == "--version") return version_verb();
+  return Cli(argc, argv).main();
+}
 
 }  // namespace assay

@@ -4,10 +4,13 @@
 #include <vector>
 
 #include "checkers/history/formats/history_export.h"
+#include "checkers/history/formats/record_mapping.h"
 #include "checkers/history/history_io.h"
 #include "harness/checking.h"
 #include "harness/cli/verbs.h"
 #include "harness/signal_exit.h"
+#include "results/files.h"
+#include "results/report/file_words.h"
 #include "results/report/markup.h"
 #include "results/store.h"
 
@@ -54,6 +57,9 @@ Result<ReadOptions> options_of(const ReadArgs& args) {
   auto renames = renames_of(args);
   if (!renames) return renames.error();
   options.renames = std::move(*renames);
+  auto mapping = mapping_of(args);
+  if (!mapping) return mapping.error();
+  options.mapping = std::move(*mapping);
   return options;
 }
 
@@ -68,6 +74,22 @@ Result<std::vector<std::pair<std::string, std::string>>> renames_of(const ReadAr
     renames.emplace_back(pair.substr(0, sign), pair.substr(sign + 1));
   }
   return renames;
+}
+
+Result<std::string> mapping_of(const ReadArgs& args) {
+  std::string all;
+  for (const std::string& given : args.mappings) {
+    const bool is_file = given.find('=') == std::string::npos;
+    if (std::error_code ignored; is_file && !std::filesystem::is_regular_file(given, ignored))
+      return input_error("--map: expected ROLE=FIELD, such as key=partition, or a file, found " + Value(given).to_json());
+    const Result<std::string> text = is_file ? read_file(given) : given;
+    if (!text) return text;
+    const Result<RecordMapping> mapping = RecordMapping::parse(*text, is_file ? given : "--map");
+    if (!mapping) return mapping.error();
+    for (const MappingRule& rule : mapping->rules())
+      if (rule.is_given) all += rule.text + ",";
+  }
+  return all;
 }
 
 Result<std::optional<std::string>> history_file(const std::string& path) {
@@ -119,6 +141,8 @@ int convert_verb(const ConvertArgs& args) {
   on_signal.removes((*out)->part());
   auto history = read_history(*file, *options);
   if (!history) return fail(history.error());
+  if (const std::string unused = report::unused_fields_text(*history); !unused.empty())
+    history->warn("no checker will use these fields; --map can give them a role: " + unused);
   for (const std::string& warning : history->warnings())
     std::fprintf(stderr, "assay: warning: %s\n", report::log_safe(report::printable(warning)).c_str());
   if (auto written = write_history(*history, std::move(*out), *format); !written)

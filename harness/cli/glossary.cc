@@ -175,6 +175,15 @@ const std::vector<GlossaryEntry>& glossary() {
        {"retention"},
        "A valid run whose history, logs and reports were removed by `certify --keep-valid`.\n"
        "Its run file and verdict remain, but `assay verify` cannot check it again.\n"},
+      {"mapping",
+       {"read as", "not used"},
+       "A mapping (`assay check --map`) says what the fields of another tool's records mean.\n"
+       "ROLE=FIELD gives a field one of the roles process, f, key, value, input, output, old,\n"
+       "call, return, duration, time, type, error and id. CONDITION=FIELD:WORD says when a\n"
+       "record is an invoke, ok, fail or info, or when a read found its key absent; without\n"
+       ":WORD, whenever the field is set. records=FIELD names their list in one object, and\n"
+       "ignore=FIELD drops a field. A dot leads into an object, and | separates alternatives.\n"
+       "Next: `assay check FILE --map 'f=input.kind,return=ret,info=ok:false'`.\n"},
       {"history",
        {"histories"},
        "The ordered record of a run's operations, faults and node observations, stored in\n"

@@ -60,7 +60,9 @@ struct ReadArgs {
   std::string order;                  // lines | time; empty: not chosen
   std::optional<std::string> memory;  // "8G"; none: 80 % of RAM
   std::vector<std::string> renames;   // "OLD=NEW"
+  std::vector<std::string> mappings;  // entries, or files of them
 };
+Result<std::string> mapping_of(const ReadArgs& args);
 Result<std::vector<std::pair<std::string, std::string>>> renames_of(const ReadArgs& args);
 
 struct ExperimentArgs {

@@ -34,7 +34,7 @@ MASKS = (
     # Measured times of a check, in JSON, on the terminal and on a page.
     (r'("(?:read|check|decide)_ms": )[\d.e+-]+', r'\1"<time>"'),
     (r"\bread [\d.]+ ?\w?s, check [\d.]+ ?\w?s", "read <time>, check <time>"),
-    (r"(<td>(?:read|check) time</td><td>)[^<]+", r"\1TIME"),
+    (r"(<dt>(?:read|check) time</dt><dd>)[^<]+", r"\1TIME"),
     # The version in the footer of a page.
     (r"(<footer>Assay )\d+(?:\.\d+)+", r"\1VERSION"),
     # The name of a new folder, which has the time and may have a random seed.

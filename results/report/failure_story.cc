@@ -10,6 +10,7 @@
 #include "checkers/history/fill_records.h"
 #include "checkers/history/formatting.h"
 #include "results/report/drawings.h"
+#include "results/report/file_words.h"
 #include "results/report/markup.h"
 #include "results/report/witness_context.h"
 #include "results/report/words.h"
@@ -115,6 +116,8 @@ Rows crash_rows(const Report& report) {
 
 std::string operation_row(const Report& report, const Operation& operation, size_t value_max) {
   std::string row = fmt::format("p{}", operation.process().id);
+  if (const std::string name = own_process_name(report.history, operation.process()); !name.empty())
+    row += " (" + shortened(name, value_max) + ")";
   if (!operation.node().empty()) row += fmt::format(" on {}", operation.node().text());
   if (const std::string via = via_text(operation);
       via != fmt::format(" via {}", operation.node().text()))

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "results/report/file_words.h"
 #include "results/report/html_elements.h"
 #include "results/report/html_sections.h"
 #include "results/report/markup.h"
@@ -23,14 +24,16 @@ Line styled_cell(Line cell, const char* style) {
 Line numeral(std::string text) { return styled_cell(std::move(text), "n"); }
 Line verbatim(std::string_view text, size_t max = kTextMax) { return Span{.text = shortened(text, max), .style = kVerbatim}; }
 
-Row operation_cells(const Operation& o, bool hit, bool timed) {
+Row operation_cells(const Report& report, const Operation& o, bool hit) {
+  const bool timed = report.digest.timed;
+  const std::string lines = lines_text(report, o), name = own_process_name(report.history, o.process());
   const bool returned = o.return_position() != kOpen;
-  Row row{numeral(std::to_string(o.invoke_index()))};
+  Row row{numeral(std::to_string(o.invoke_index()) + (lines.empty() ? "" : " (" + lines + ")"))};
   if (timed) {
     row.push_back(numeral(fixed(to_seconds(o.invoke_time()), 6)));
     row.push_back(numeral(returned ? format_duration(o.return_time() - o.invoke_time()) : ""));
   }
-  row.insert(row.end(), {numeral("p" + std::to_string(o.process().id)), verbatim(o.node().text(), 40) + verbatim(via_text(o)),
+  row.insert(row.end(), {numeral("p" + std::to_string(o.process().id)) + verbatim(name.empty() ? "" : " (" + name + ")", 60), verbatim(o.node().text(), 40) + verbatim(via_text(o)),
                          verbatim(o.key().text(), 60), verbatim(operation_text(o, 60)), verbatim(outcome_text(o), 80),
                          verbatim(o.error_text(), 120)});
   for (Line& cell : row) cell.cell_style += hit ? " hit" : "";
@@ -157,7 +160,7 @@ Rows operations_table(const Report& report) {
       continue;
     }
     if (skipped > 0) rows.push_back(gap_row(std::exchange(skipped, 0)));
-    rows.push_back(operation_cells(report.history[ids[i]], hits[i], report.digest.timed));
+    rows.push_back(operation_cells(report, report.history[ids[i]], hits[i]));
     ++shown;
   }
   if (skipped > 0) rows.push_back(gap_row(skipped));

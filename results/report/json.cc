@@ -1,5 +1,7 @@
 #include "results/report/json.h"
 
+#include "checkers/history/reading_notes.h"
+#include "results/report/file_words.h"
 #include "checkers/episode_context.h"
 #include "checkers/facts.h"
 #include "checkers/history/json_text.h"
@@ -28,9 +30,12 @@ Value milliseconds_value(const std::optional<Nanos>& time) {
 
 Value text_or_null(const std::string& text) { return text.empty() ? Value() : Value(text); }
 
-Value operation_value(const Operation& operation) {
+Value operation_value(const Report& report, const Operation& operation) {
   Members out;
   out.put("index", operation.invoke_index()).put("process", operation.process().id);
+  if (const auto line = report::line_of(report, operation.invoke_position())) out.put("line", static_cast<int64_t>(*line));
+  if (const std::string name = report::own_process_name(report.history, operation.process()); !name.empty())
+    out.put("process_name", name);
   out.put("f", operation.f()).put("type", to_string(operation.type()));
   if (!operation.key().empty()) out.put("key", operation.key());
   if (!operation.node().empty()) out.put("node", operation.node());
@@ -63,7 +68,7 @@ Value witness_value(const Report& report) {
   if (report.witness.verdict == nullptr) return {};
   Value::Array operations;
   for (const Operation& operation : report.witness_operations) {
-    operations.push_back(operation_value(operation));
+    operations.push_back(operation_value(report, operation));
   }
   const Witness& witness = *report.witness.verdict->witness;
   Members out;
@@ -145,6 +150,10 @@ std::string json_report(const Report& report, const Value::Object& more) {
   if (const auto& open = report.evidence.unchecked; !open.empty()) out.put("unchecked", Value::array({open.begin(), open.end()}));
   out.put("operations", operations_value(report.digest));
   out.put("faults", faults_value(report.digest));
+  if (const auto& notes = report.history.header().reading) {
+    out.put("mapping", Value::array({notes->mapping.begin(), notes->mapping.end()}));
+    out.put("unused_fields", Value::array({notes->unused.begin(), notes->unused.end()}));
+  }
   out.put("read_ms", milliseconds_value(info.read_time));
   out.put("check_ms", milliseconds_value(info.check_time));
   out.put("decide_ms", milliseconds_value(info.decide_time));

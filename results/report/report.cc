@@ -3,6 +3,7 @@
 #include "checkers/cluster/extent.h"
 #include "checkers/cluster/resource_growth.h"
 #include "results/report/crash_point_rows.h"
+#include "results/report/file_words.h"
 #include "results/report/power_loss_notes.h"
 #include "results/report/run_facts.h"
 #include "results/report/witness_context.h"
@@ -47,6 +48,9 @@ std::vector<std::pair<std::string, std::string>> scope_rows(const Report& report
   auto rows = report::witness_context_rows(report);
   std::ranges::move(report::run_facts(report.history, report.digest, report.info),
                     std::back_inserter(rows));
+  for (const auto& [name, text] : {std::pair{report::kMappingRow, report::mapping_text(report.history)},
+                                   {report::kUnusedRow, report::unused_fields_text(report.history)}})
+    if (!text.empty()) rows.emplace_back(name, text);
   add_aging_rows(report.verdict, rows);
   if (const auto failure = time_of_failure(report))
     std::ranges::move(report::crash_point_rows(report.history, *failure), std::back_inserter(rows));

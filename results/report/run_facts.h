@@ -10,8 +10,7 @@
 
 namespace assay::report {
 
-inline constexpr std::string_view kSoakRow = "soak", kClusterRow = "cluster",
-                                  kFillRow = "fill";
+inline constexpr std::string_view kSoakRow = "soak", kClusterRow = "cluster", kFillRow = "fill";
 
 // scope_of(), with the settings that differ from their defaults and the most frequent errors.
 std::vector<std::pair<std::string, std::string>> run_facts(const History& history,

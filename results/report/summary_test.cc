@@ -67,7 +67,8 @@ TEST(RunSummary, ThePageOpensWithTheFingerprintAndTheChangedSettings) {
   sample::SampleRun run = sample::invalid();
   run.info.spec = *parse_json(R"({"set": {"raft.local-reads": "true", "raft.same": "1"}})", "");
   run.info.replaced_defaults = {{{"raft.local-reads", "false"}}};
-  const std::string top = report::headline_html(report::LedReport(Report(run.history, run.verdict, run.info)));
+  const std::string top =
+      report::headline_html(report::LedReport(Report(run.history, run.verdict, run.info)));
   EXPECT_THAT(top, HasSubstr("<code>" + fingerprint(run.verdict) + "</code>"));
   EXPECT_THAT(top, HasSubstr("<dd>raft.local-reads=true (default false)</dd>"));
 }
@@ -114,8 +115,8 @@ TEST(FaultReach, ThePageShadesOnlyTheLaneOfTheNodeThatWasCutOff) {
   const Verdict verdict;
   const RunInfo info;
   const Report shown(history, verdict, info);
-  const std::string page =
-      report::first_screen_html(report::LedReport(shown), report::timeline_of(history, shown.digest, 100));
+  const std::string page = report::first_screen_html(
+      report::LedReport(shown), report::timeline_of(history, shown.digest, 100));
   const std::string lane = R"(class="x-partition"><title>partition (one) of n1, active)";
   EXPECT_NE(page.find(lane), std::string::npos);
   EXPECT_EQ(page.find(lane), page.rfind(lane));

@@ -8,6 +8,7 @@
 #include "checkers/history/api_call.h"
 #include "checkers/history/formatting.h"
 #include "results/report/crash_point_rows.h"
+#include "results/report/file_words.h"
 #include "results/report/html_sections.h"
 #include "results/report/labels.h"
 #include "results/report/led_report.h"
@@ -55,14 +56,21 @@ void put_sentences(const Report& report, Document& body, size_t max) {
   body.paragraph(bounded(report.headline.note));
 }
 
+// Sentences name a transaction by its index.
+std::string witness_label(const Report& report, const Operation& operation) {
+  const std::string lines = report::lines_text(report, operation);
+  if (report::is_transaction(operation)) return fmt::format("T{}{}{}", operation.invoke_index(), lines.empty() ? "" : " on ", lines);
+  return lines.empty() ? fmt::format("#{}", operation.invoke_index()) : lines;
+}
+
 // Of more than `max` operations it shows the last ones, where the violation appears.
 void put_witness(const Report& report, Document& body, size_t max) {
   const size_t size = report.witness_operations.size();
   const auto wrong = report::wrong_operation(report.history, report.witness);
   std::vector<std::string> lines;
   for (const Operation& operation : std::span(report.witness_operations).last(std::min(size, max))) {
-    std::string line = fmt::format("{}{}  {}", report::is_transaction(operation) ? "T" : "#", operation.invoke_index(),
-                                   report::operation_row(report, operation, wrong && wrong->id() == operation.id() ? 90 : 40));
+    std::string line = witness_label(report, operation) + "  " +
+                       report::operation_row(report, operation, wrong && wrong->id() == operation.id() ? 90 : 40);
     if (report.digest.timed) line += "  " + report::point_text(operation.invoke_time(), 4);
     if (report.digest.timed && operation.return_position() != kOpen) line += " to " + report::point_text(operation.return_time(), 4);
     lines.push_back(std::move(line));
@@ -97,7 +105,7 @@ void add_short_scope(const Report& report, bool has_story, Rows& rows) {
   if (!header.workload.empty()) run.push_back("workload " + header.workload);
   if (report.info.seed) run.push_back(fmt::format("seed {}", *report.info.seed));
   rows.push_back({Line("run"), Line(bounded(fmt::to_string(fmt::join(run, ", "))))});
-  add({"groups", "settings", "faults", "operations", "rate"});
+  add({"groups", "settings", "faults", "operations", "rate", kMappingRow, kUnusedRow});
   if (!has_story) add({"errors"});
   add({kCrashedAtRow, kFailedCallsRow, kRepeatPointRow, kOutsideFilesRow, kClusterRow, kFillRow, kGrowthFact});
 }
@@ -137,7 +145,10 @@ Document summary_of(const report::LedReport& led) {
   if (!has_story && report.headline.outcome == Outcome::kInvalid && by_rows) put_witness(report, body, 5);
   put_outage(report, body, has_story ? 4 : 6);
   Rows rows = has_story || report.crashes.empty() ? led.story().facts : report::crash_rows(report);
-  std::vector<std::string> others;
+  std::vector<std::string> others, places;
+  for (const Operation& operation : report.witness_operations)
+    if (!by_rows && report::line_of(report, operation.invoke_position())) places.push_back(witness_label(report, operation));
+  rows.push_back({Line("witness"), Line(bounded(fmt::to_string(fmt::join(places, "; "))))});
   for (size_t i = 1; i < led.failures().size(); ++i) others.push_back(led.failures()[i].symptoms.front().title());
   add_rows(rows, "also", others, 2);
   add_short_scope(report, has_story, rows);

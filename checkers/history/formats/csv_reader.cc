@@ -8,6 +8,7 @@
 #include "checkers/history/formats/history_readers.h"
 #include "checkers/history/formats/intake.h"
 #include "checkers/history/formats/line_feed.h"
+#include "checkers/history/formats/record_mapping.h"
 #include "checkers/history/formatting.h"
 
 namespace assay {
@@ -64,9 +65,11 @@ Value with_plain_numbers(const Value& value) {
   return Value::array(std::move(elements));
 }
 
-Value cell_value(Symbol field, const std::string& text) {
+enum class ColumnContent : uint8_t { kKeys, kText, kValues, kTimes };
+
+Value cell_value(ColumnContent content, const std::string& text) {
   if (text.empty()) return {};
-  if (field.text() == "key") return text;
+  if (content == ColumnContent::kKeys) return text;
   if (text == "nil" || text == "None" || text == "NULL") return {};
   if (text == "True" || text == "TRUE" || text == "False" || text == "FALSE") return text[0] == 'T';
   Value value;
@@ -77,22 +80,26 @@ size_t filled_cells(const std::vector<CsvCell>& cells) {
   return std::ranges::count_if(cells, [](const CsvCell& cell) { return !cell.text.empty(); });
 }
 
-// The separator of a row with at least two field names that Assay knows.
-std::optional<char> header_separator(std::string_view line) {
-  if (line.starts_with('#') || line.starts_with("//")) return std::nullopt;
-  std::vector<CsvCell> cells;
-  for (const char separator : kCsvSeparators) {
-    if (split_row(line, separator, cells) || cells.size() < 3) continue;
-    if (std::ranges::count_if(cells, is_known_field, &CsvCell::text) >= 2) return separator;
-  }
-  return std::nullopt;
+ColumnContent content_of(const RecordMapping& mapping, const std::string& field) {
+  using enum FieldRole;
+  const FieldRole role = mapping.role_of(field);
+  if (is_time(role)) return ColumnContent::kTimes;
+  if (role == kKey && (field == "key" || mapping.gives(kKey))) return ColumnContent::kKeys;
+  return role != kNone || is_known_field(field) ? ColumnContent::kValues : ColumnContent::kText;
 }
 
-enum class ColumnContent : uint8_t { kText, kValues, kTimes };
-
-ColumnContent content_of(const std::string& field) {
-  if (is_time_field(field)) return ColumnContent::kTimes;
-  return is_known_field(field) && field != "key" ? ColumnContent::kValues : ColumnContent::kText;
+// The separator of a row with at least two field names that the mapping knows.
+std::optional<char> header_separator(const RecordMapping& mapping, std::string_view line) {
+  if (line.starts_with('#') || line.starts_with("//")) return std::nullopt;
+  std::vector<CsvCell> cells;
+  const auto is_known = [&](const CsvCell& cell) {
+    return content_of(mapping, cell.text) != ColumnContent::kText;
+  };
+  for (const char separator : kCsvSeparators) {
+    if (split_row(line, separator, cells) || cells.size() < 3) continue;
+    if (std::ranges::count_if(cells, is_known) >= 2) return separator;
+  }
+  return std::nullopt;
 }
 
 class CsvReader {
@@ -133,12 +140,12 @@ class CsvReader {
     return intake_.collector().error(
         {title.line, 1},
         "expected a row of field names, such as process, f, value, call and return, found " +
-            edn_quoted(title.text));
+            edn_quoted(title.text) + "; name others as in --map f=FIELD,call=FIELD,return=FIELD");
   }
   Error no_field_names() { return no_field_names(titles_[0]); }
 
   Result<void> leading_line(std::string_view text) {
-    const std::optional<char> separator = header_separator(text);
+    const std::optional<char> separator = header_separator(intake_.mapping(), text);
     if (!separator) {
       if (!text.starts_with("sep=") && !text.starts_with("\"sep="))
         titles_.push_back({feed_.number(), std::string(text)});
@@ -221,7 +228,7 @@ class CsvReader {
             place(cell.column),
             "expected unique field names, found a second " + Value(name).to_json());
       fields_.push_back(name);
-      contents_.push_back(content_of(cell.text));
+      contents_.push_back(content_of(intake_.mapping(), cell.text));
     }
     return {};
   }
@@ -229,7 +236,7 @@ class CsvReader {
   // Locales with a decimal comma separate cells with semicolons. A program that prints three
   // decimals does so in every time.
   void take_number(ColumnContent content, CsvCell& cell) {
-    if (separator_ == ';' ? content != ColumnContent::kText
+    if (separator_ == ';' ? content > ColumnContent::kText
                           : content == ColumnContent::kTimes && separator_ != ',')
       point_.note(cell.text, place(cell.column));
     points_may_group_ |=
@@ -248,7 +255,7 @@ class CsvReader {
       if (fields_[i].empty() && std::exchange(has_unnamed, true))
         return error(cells_[i].column, "expected a field name above this cell, found none");
       take_number(contents_[i], cells_[i]);
-      members.emplace_back(fields_[i], cell_value(fields_[i], cells_[i].text));
+      members.emplace_back(fields_[i], cell_value(contents_[i], cells_[i].text));
       columns.members.push_back({Symbol(), fields_[i], cells_[i].column});
     }
     return intake_.add_record(Value::object(std::move(members)), columns,
@@ -287,7 +294,7 @@ std::optional<char> csv_separator(std::string_view line) {
 bool has_csv_header(std::string_view head) {
   for (size_t lines = 0; lines <= kTitleLinesMax && !head.empty(); ++lines) {
     const std::string_view line = head.substr(0, head.find('\n'));
-    if (header_separator(line.substr(0, line.find('\r')))) return true;
+    if (header_separator(RecordMapping::built_in(), line.substr(0, line.find('\r')))) return true;
     head.remove_prefix(std::min(head.size(), line.size() + 1));
   }
   return false;

@@ -133,8 +133,10 @@ bool is_porcupine_kv(const History& history) {
 
 void assume_empty_strings(History& history) {
   if (has_only_own_calls(history.header().raw)) return;
-  history.mutable_header() = *parse_header(*parse_value(
+  HistoryHeader header = *parse_header(*parse_value(
       R"({"format":"assay-history","version":1,"time_unit":"ns","initial":""})"));
+  header.reading = history.header().reading;
+  history.mutable_header() = std::move(header);
 }
 
 Result<History> read_edn(ByteSource& source, const std::string& name, const ReadOptions& options) {

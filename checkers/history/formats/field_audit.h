@@ -1,11 +1,13 @@
-// Refuses files whose values, keys, times or outcomes are in fields that Assay would ignore.
-// Checking such a file would treat every value as null, all keys as one, line order as real time or
-// errors as successes. Private to the readers of histories.
+// Notes the fields that Assay does not use, and refuses files whose values or outcomes must be in
+// one. Checking those would treat every value as null, or errors as successes. Private to the
+// readers of histories.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <unordered_map>
+#include <unordered_set>
+#include <vector>
 
 #include "checkers/history/op.h"
 #include "checkers/history/place.h"
@@ -42,6 +44,7 @@ class FieldAudit {
   // For each line of a client, in file order.
   std::optional<std::string> note(const Op& op, const LineSpelling& spelling, Place place);
   std::optional<Problem> finish() const;
+  const std::vector<Symbol>& unused() const { return unused_; }
   void ignore_values() { audits_values_ = false; }  // the names of operations tell nothing
 
  private:
@@ -51,8 +54,6 @@ class FieldAudit {
     std::optional<Place> first;
   };
   std::optional<std::string> note_value(const Op& op, bool has_value, Place place, Values& values);
-  std::optional<std::string> note_key(const Op& op);
-  std::optional<std::string> note_time(const Op& op);
   std::optional<std::string> note_outcome(const Op& op);
 
   KeyTypes key_types_;
@@ -60,7 +61,9 @@ class FieldAudit {
   bool spells_out_null_ = false;
   bool audits_values_ = true;
   bool has_only_nulls_ = true;
-  std::unordered_map<Symbol, Value> first_keys_, last_times_, first_flags_;  // by field name
+  std::unordered_map<Symbol, Value> first_flags_;  // by field name
+  std::unordered_set<Symbol> seen_extras_;
+  std::vector<Symbol> unused_;
 };
 
 }  // namespace assay

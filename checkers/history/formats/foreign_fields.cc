@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
-#include <span>
 
 #include "checkers/history/formats/edn_op.h"
 #include "checkers/history/formats/elle_forms.h"
 #include "checkers/history/formats/history_io_fields.h"
+#include "checkers/history/formats/record_fields.h"
 #include "checkers/history/formats/timestamp.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/independent_keys.h"
@@ -16,34 +16,6 @@
 
 namespace assay {
 namespace {
-
-using Names = std::span<const std::string_view>;
-
-constexpr std::string_view kOperationNames[] = {
-    "read", "write",   "cas",     "delete", "get",    "put",      "set", "append", "add", "remove",
-    "txn",  "acquire", "release", "lock",   "unlock", "transfer", "del", "r",      "w"};
-// Fields of a whole operation, without "_", "-", spaces, a unit and the endings of times.
-constexpr std::string_view kTimeEndings[] = {"ns", "us", "ms", "ts", "at", "time"};
-constexpr std::string_view kCallNames[] = {"call",    "called", "start", "started",
-                                           "invoked", "invoke", "begin"};
-constexpr std::string_view kReturnNames[] = {"return",   "returned",  "end",    "ended",
-                                             "complete", "completed", "finish", "finished"};
-constexpr std::string_view kProcessNames[] = {"process", "client", "clientid", "thread"};
-constexpr std::string_view kFunctionNames[] = {"f", "op", "operation"};
-constexpr std::string_view kOutcomeNames[] = {"type", "status", "outcome", "ok", "success"};
-constexpr std::string_view kArgumentNames[] = {"input", "argument"};
-constexpr std::string_view kResultNames[] = {"output", "result"};
-
-std::string plain_word(std::string_view text) {
-  if (text.starts_with(':')) text.remove_prefix(1);
-  std::string word(text);
-  for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return word;
-}
-
-Value plain_word(const Value& value) {
-  return value.is_string() ? Value(plain_word(value.as_text())) : value;
-}
 
 Value* member_named(Value::Object& members, std::string_view name) {
   for (auto& [field, value] : members)
@@ -63,22 +35,6 @@ void respell_fields(Value::Object& members) {
   }
 }
 
-bool is_named(std::string_view field, Names names) {
-  std::string word = plain_word(field);
-  std::erase_if(word, [](char c) { return c == '_' || c == '-' || c == ' '; });
-  if (names.data() == kCallNames || names.data() == kReturnNames) {
-    word.resize(std::min(word.find('('), word.size()));
-    for (const std::string_view ending : kTimeEndings)
-      if (word.ends_with(ending)) word.resize(word.size() - ending.size());
-  }
-  return std::ranges::find(names, word) != names.end();
-}
-
-auto find_field(auto& members, Names names) {
-  return std::ranges::find_if(
-      members, [&](const auto& member) { return is_named(member.first.text(), names); });
-}
-
 std::string field_names(const Value::Object& members) {
   std::vector<std::string> names;
   for (size_t i = 0; i < std::min<size_t>(members.size(), 8); ++i)
@@ -92,223 +48,41 @@ bool means_never(const Value& time) {
          (time.is_string() && time.as_text().starts_with("0001-01-01"));
 }
 
-std::optional<Value> take_field(Value::Object& members, Names names) {
-  const auto found = find_field(members, names);
-  if (found == members.end()) return std::nullopt;
-  Value value = std::move(found->second);
-  members.erase(found);
-  return value;
-}
-
-std::optional<Value> take_field(Value::Object& members, std::string_view name) {
-  return take_field(members, Names(&name, 1));
-}
-
-bool is_whole_operation(Value::Object& members) {
-  const Value* type = member_named(members, "type");
-  if (type != nullptr && plain_word(*type) == Value("invoke")) return false;
-  return find_field(members, kCallNames) != members.end() &&
-         (type == nullptr || find_field(members, kReturnNames) != members.end());
-}
-
-bool has_nested_input(const Value::Object& members) {
-  const auto input = find_field(members, kArgumentNames);
-  if (input == members.end() || !input->second.is_object()) return false;
-  const Value::Object& inside = input->second.as_object();
-  return find_field(members, kFunctionNames) == members.end() &&
-         find_field(inside, kFunctionNames) != inside.end();
-}
-
-// Porcupine's operations have the name, the key and the values inside Input and Output. Go also
-// writes the fields that an operation does not use, with their zero values.
-std::optional<JsonError> lift_nested(Value::Object& members) {
-  const Value input = take_field(members, kArgumentNames).value_or(Value());
-  const auto found = find_field(members, kResultNames);
-  const Value output = found != members.end() && found->second.is_object()
-                           ? take_field(members, kResultNames).value_or(Value())
-                           : Value::object({});
-  for (const bool is_input : {true, false}) {
-    for (const auto& [field, value] : (is_input ? input : output).as_object()) {
-      std::string name = plain_word(field.text());
-      if (name == "value") {
-        name = is_input ? "input" : "output";
-      } else if (is_input ? name != "key" && !is_named(name, kFunctionNames)
-                          : !is_named(name, kOutcomeNames)) {
-        if (value.is_null() || value == Value("") || (is_input && value == Value(0))) continue;
-        return JsonError{1,
-                         is_input ? R"(only "Op", "Key" and "Value" in the input)"
-                                  : R"(only "Value" and "Status" in the output)",
-                         Value(field).to_json()};
-      }
-      if (member_named(members, name) != nullptr)
-        return JsonError{1, "each field once", "a second " + Value(field).to_json()};
-      members.emplace_back(Symbol(name), value);
-    }
-  }
-  return std::nullopt;
-}
-
-bool has_only_plain_nested_fields(const Value::Object& members) {
-  for (const Names names : {Names(kArgumentNames), Names(kResultNames)}) {
-    const auto nested = find_field(members, names);
-    if (nested == members.end() || !nested->second.is_object()) continue;
-    for (const auto& [field, value] : nested->second.as_object()) {
-      const std::string name = plain_word(field.text());
-      if (name != "value" && name != "key" && name != "status" && !is_named(name, kFunctionNames))
-        return false;
-    }
-  }
-  return true;
-}
-
-// Copies the name and the key out of Input, which stays as it is.
-void copy_name_and_key(Value::Object& members) {
-  const Value input = find_field(members, kArgumentNames)->second;
-  members.emplace_back(Symbol("f"), find_field(input.as_object(), kFunctionNames)->second);
-  for (const auto& [field, value] : input.as_object())
-    if (plain_word(field.text()) == "key" && member_named(members, "key") == nullptr)
-      members.emplace_back(Symbol("key"), value);
-}
-
 bool has_result_of_its_own(const Value& f) {
   return f.is_string() && (is_read_name(f.as_symbol()) || f == Value("generate") ||
                            f == Value("dequeue") || f == Value("drain"));
 }
 
-// Splits a record with call and return times into the members of its two lines.
-class WholeOperation {
- public:
-  WholeOperation(Value::Object members, ReadFor reader)
-      : rest_(std::move(members)), reader_(reader) {}
+// The words for an outcome that need no mapping. "error" and false do not say whether the operation
+// may have happened.
+std::optional<OpType> outcome_named(const Value& word) {
+  static const std::pair<Value, OpType> kWords[] = {
+      {"ok", OpType::kOk},         {"success", OpType::kOk},  {true, OpType::kOk},
+      {"invoke", OpType::kInvoke}, {"fail", OpType::kFail},   {"info", OpType::kInfo},
+      {"unknown", OpType::kInfo},  {"timeout", OpType::kInfo}};
+  for (const auto& [known, type] : kWords)
+    if (word == known) return type;
+  const Value plain = in_plain_words(word);
+  return plain == word ? std::nullopt : outcome_named(plain);
+}
 
-  // Without a process of its own, it gets `number`, so that it is in no other operation's session.
-  std::optional<JsonError> split(int64_t number, Value::Object& invocation,
-                                 Value::Object& completion) {
-    const Value call = take_field(rest_, kCallNames).value_or(Value());
-    Value returned = take_field(rest_, kReturnNames).value_or(Value());
-    if (means_never(returned))
-      returned = returns_last(returned) ? Value(kReturnsLast.count) : Value();
-    const Value process = take_field(rest_, kProcessNames).value_or(number);
-    const Value f = take_name();
-    if (f.is_null()) return JsonError{1, R"(the operation's name as "f")", field_names(rest_)};
-    std::erase_if(rest_, [](const auto& member) {
-      return member.first.text() == "index" || member.first.text() == "time" ||
-             (member.first.text() == "Metadata" && member.second.is_null());
-    });
-    if (call.is_null()) return JsonError{1, "a call time", "none"};
-    const std::optional<Value> error = take_field(rest_, "error");
-    if (auto wrong = take_outcome(returned, error.value_or(Value()))) return wrong;
-    if (auto wrong = take_values(f)) return wrong;
+bool is_count(const Value& number) { return number.is_int() && number.as_int() >= 0; }
 
-    const auto line = [&](const Value& type, const Value& time, const std::optional<Value>& value) {
-      Value::Object members = rest_;
-      members.insert(members.end(), {{Symbol("process"), process},
-                                     {Symbol("type"), type},
-                                     {Symbol("f"), f},
-                                     {Symbol("time"), time}});
-      if (value) members.emplace_back(Symbol("value"), *value);
-      return members;
-    };
-    if (auto left = leftover()) return left;
-    invocation = line("invoke", call, argument_);
-    completion = line(type_, returned, result_);
-    if (error) completion.emplace_back(Symbol("error"), *error);
-    return std::nullopt;
-  }
+std::optional<Value> first_of(const Value* first, const Value* second) {
+  if (first == nullptr) first = second;
+  return first == nullptr ? std::nullopt : std::optional(*first);
+}
 
-  bool is_assumed_ok() const { return is_assumed_ok_; }
-
- private:
-  // Porcupine passes the output of such a call to the model like any other.
-  bool returns_last(const Value& time) const {
-    const auto output = find_field(rest_, kResultNames);
-    return reader_ == ReadFor::kProgramWithWholeCalls && time == Value(INT64_MAX) &&
-           output != rest_.end() && !output->second.is_null();
-  }
-
-  Value take_name() {
-    const Value name = take_field(rest_, kFunctionNames).value_or(Value());
-    if (reader_ == ReadFor::kBuiltInModel) return plain_word(name);
-    if (!name.is_null()) return key_named(name);
-    // A structure can say which operation it is, and Porcupine's records have no field for that.
-    const auto input = find_field(rest_, kArgumentNames);
-    return input != rest_.end() && (input->second.is_object() || input->first.text() == "Input")
-               ? "call"
-               : name;
-  }
-
-  std::optional<JsonError> take_outcome(const Value& returned, const Value& error) {
-    const auto field = find_field(rest_, kOutcomeNames);
-    const Value name = field == rest_.end() ? Value("type") : Value(field->first);
-    const Value outcome = plain_word(take_field(rest_, kOutcomeNames).value_or(Value()));
-    const bool failed = !error.is_null() && error != Value("") && error != Value(false);
-    if (outcome == Value("ok") || outcome == Value("success") || outcome == Value(true)) {
-      type_ = "ok";
-    } else if (outcome == Value("fail")) {
-      type_ = "fail";
-    } else if (outcome == Value("info") || outcome == Value("unknown") ||
-               outcome == Value("timeout") || (outcome.is_null() && returned.is_null())) {
-      type_ = "info";
-    } else if (outcome.is_null() && !failed) {
-      type_ = "ok";
-      is_assumed_ok_ = true;
-    } else {  // "error" or false does not say whether the operation may have happened
-      return JsonError{
-          1, R"("ok", "fail" (had no effect) or "info" (may have had one) as )" + name.to_json(),
-          outcome.is_null() ? "only an error" : outcome.to_json()};
-    }
-    if (returned.is_null() && type_ != Value("info")) return JsonError{1, "a return time", "none"};
-    return std::nullopt;
-  }
-
-  std::optional<JsonError> take_values(const Value& f) {
-    const std::optional<Value> value = take_field(rest_, "value");
-    argument_ = take_field(rest_, kArgumentNames);
-    result_ = take_field(rest_, kResultNames);
-    if (reader_ != ReadFor::kBuiltInModel) {  // "value" stands for what has no field of its own
-      if (!argument_) argument_ = value;
-      if (!result_) result_ = value;
-      return std::nullopt;
-    }
-    if (has_result_of_its_own(f)) {
-      if (!result_ || (result_->is_null() && value)) result_ = value;
-      return std::nullopt;
-    }
-    if (!argument_) argument_ = value;
-    if (f == Value("txn")) {
-      if (!result_) result_ = argument_;
-      return std::nullopt;
-    }
-    const Value said = plain_word(std::exchange(result_, argument_).value_or(Value()));
-    if (type_ != Value("ok")) return std::nullopt;
-    if (said == Value(false) && (f == Value("cas") || f == Value("acquire"))) {
-      type_ = "fail";
-    } else if (!said.is_null() && said != Value(true) && said != Value("ok") && said != Value("") &&
-               said != plain_word(argument_.value_or(Value()))) {
-      return JsonError{1, fmt::format("null, true or \"ok\" as the result of {}", f.to_json()),
-                       said.to_json()};
-    }
-    return std::nullopt;
-  }
-
-  // A second field with the same meaning would be ignored.
-  std::optional<JsonError> leftover() {
-    static constexpr std::string_view kValue[] = {"value"};
-    for (const Names names : {Names(kProcessNames), Names(kFunctionNames), Names(kOutcomeNames),
-                              Names(kValue), Names(kCallNames), Names(kReturnNames)}) {
-      if (const auto found = find_field(rest_, names); found != rest_.end())
-        return JsonError{1, fmt::format("only one of the fields {}", fmt::join(names, ", ")),
-                         "also " + Value(found->first).to_json()};
-    }
-    return std::nullopt;
-  }
-
-  Value::Object rest_;
-  ReadFor reader_;
-  Value type_;
-  bool is_assumed_ok_ = false;
-  std::optional<Value> argument_, result_;
-};
+// Null unless both are numbers.
+Value sum_of(const Value& time, const Value& duration) {
+  if (int64_t sum = 0; time.is_int() && duration.is_int())
+    return __builtin_add_overflow(time.as_int(), duration.as_int(), &sum) ? Value() : Value(sum);
+  const auto number = [](const Value& v) {
+    return v.is_int() ? static_cast<double>(v.as_int()) : v.is_double() ? v.as_double() : NAN;
+  };
+  const double sum = number(time) + number(duration);
+  return std::isfinite(sum) ? Value(sum) : Value();
+}
 
 // The number at the end of "client-3"; -1 if there is none.
 int64_t final_number(std::string_view name) {
@@ -320,21 +94,23 @@ int64_t final_number(std::string_view name) {
 
 }  // namespace
 
-bool is_time_field(std::string_view name) {
-  return plain_word(name) == "time" || is_named(name, kCallNames) || is_named(name, kReturnNames);
-}
-
-bool is_known_operation(Symbol name) {
-  return std::ranges::count(kOperationNames, name.text()) > 0;
-}
-
 bool is_known_field(std::string_view name) {
-  return is_op_field(Symbol(plain_word(name))) ||
-         std::ranges::any_of(
-             std::initializer_list<Names>{kCallNames, kReturnNames, kProcessNames, kFunctionNames,
-                                          kOutcomeNames, kArgumentNames, kResultNames},
-             [&](Names names) { return is_named(name, names); });
+  return RecordMapping::built_in().role_of(name) != FieldRole::kNone ||
+         is_op_field(Symbol(plain_word(name)));
 }
+
+bool is_time_field(std::string_view name) {
+  return is_time(RecordMapping::built_in().role_of(name));
+}
+
+ForeignFields::ForeignFields(const ReadOptions& options)
+    : options_(options),
+      owned_record_(std::make_unique<RecordFields>(*RecordMapping::parse(options.mapping),
+                                                   options.read_for)) {}
+
+ForeignFields::~ForeignFields() = default;
+
+bool ForeignFields::has_nested_fields() const { return record_.has_nested_fields(); }
 
 Symbol ForeignFields::renamed(Symbol f) const {
   for (const auto& [from, to] : options_.renames)
@@ -344,165 +120,280 @@ Symbol ForeignFields::renamed(Symbol f) const {
 
 std::optional<JsonError> ForeignFields::read(const Value& record, const JsonColumns& columns,
                                              std::vector<ForeignLine>& lines) {
-  if (!record.is_object()) return read_op(record, columns, lines.emplace_back().op);
-  Value::Object members = record.as_object();
-  respell_fields(members);
-  const bool is_whole = is_whole_operation(members);
-  if (is_whole && has_nested_input(members)) {
-    if (auto wrong = read_nested(members)) return wrong;
-  }
-  for (auto& [field, value] : members) {
-    if (options_.renames.empty()) break;
-    if (is_whole ? !is_named(field.text(), kFunctionNames) : field.text() != "f") continue;
-    const Symbol name = key_named(value);
-    if (renamed(name) != name) value = renamed(name);
-  }
-  if (!is_whole) {
-    if (member_named(members, "type") == nullptr && member_named(members, "process") == nullptr)
-      return JsonError{1, R"("process" and "type", or "call" and "return")", field_names(members)};
-    return read_line(std::move(members), columns, lines.emplace_back());
-  }
-  has_return_field_ = has_return_field_ || find_field(members, kReturnNames) != members.end();
-  Value::Object invocation, completion;
-  WholeOperation whole(std::move(members), options_.read_for);
-  if (auto wrong = whole.split(whole_operations_++, invocation, completion)) return wrong;
-  if (auto wrong = read_line(std::move(invocation), columns, lines.emplace_back())) return wrong;
-  lines.emplace_back().spelling.is_assumed_ok = whole.is_assumed_ok();
-  return read_line(std::move(completion), columns, lines.back());
-}
-
-ForeignFields::Role ForeignFields::role_of(Symbol field) {
-  for (const auto& [known, role] : roles_)
-    if (known == field) return role;
-  const std::string word = plain_word(field.text());
-  Role role = word == "key"                ? kKey
-              : word == "value"            ? kValue
-              : field.text() == "Metadata" ? kMetadata
-                                           : kOther;
-  for (const auto& [names, its] : {std::pair<Names, Role>{kProcessNames, kProcess},
-                                   {kFunctionNames, kName},
-                                   {kCallNames, kCall},
-                                   {kReturnNames, kReturn},
-                                   {kArgumentNames, kInput},
-                                   {kResultNames, kOutput},
-                                   {kOutcomeNames, kOutcome}})
-    if (is_named(field.text(), names)) role = its;
-  if (field.text().starts_with(':') && role != kOther) role = kMetadata;  // so it is never usual
-  if (roles_.size() < 64) roles_.emplace_back(field, role);
-  return role;
-}
-
-// False if two have one meaning.
-bool ForeignFields::sort_by_role(const Value::Object& members, ByRole& fields) {
-  for (const auto& [field, value] : members) {
-    const Role role = role_of(field);
-    if ((std::exchange(fields[role], &value) != nullptr && role != kOther) ||
-        (role == kMetadata && field.text() != "Metadata"))
-      return false;
-  }
-  return true;
-}
-
-// As read_nested().
-bool ForeignFields::find_nested(ByRole& fields) {
-  static const Value kNameless("call");
-  const auto count = [](auto... found) { return (size_t{found != nullptr} + ...); };
-  ByRole input{};
-  if (fields[kInput] == nullptr || !fields[kInput]->is_object() ||
-      !sort_by_role(fields[kInput]->as_object(), input))
-    return false;
-  if (input[kName] == nullptr) {
-    fields[kName] = &kNameless;
-    return options_.read_for != ReadFor::kBuiltInModel && options_.renames.empty();
-  }
-  if (!has_nested_fields_ || count(fields[kKey], fields[kValue]) > 0) return false;
-  fields[kName] = input[kName];
-  fields[kKey] = input[kKey];
-  if (keeps_nested_whole_) return true;
-  if (std::exchange(fields[kInput], input[kValue])->as_object().size() >
-      count(input[kName], input[kKey], input[kValue]))
-    return false;
-  if (fields[kOutput] == nullptr || !fields[kOutput]->is_object()) return true;
-  const Value::Object& output = fields[kOutput]->as_object();
-  fields[kOutput] = output.empty() ? nullptr : &output[0].second;
-  return output.empty() || (output.size() == 1 && role_of(output[0].first) == kValue);
-}
-
-// Empty if it is not usual.
-std::pair<Symbol, bool> ForeignFields::usual_name(const Value& f) {
-  for (const auto& [known, name] : usual_names_)
-    if (known == f && known.is_int() == f.is_int()) return name;
-  if ((!f.is_string() && !f.is_int()) || is_large_integer(f)) return {};
-  Value name = renamed(key_named(f));
-  if (options_.read_for == ReadFor::kBuiltInModel)
-    name = plain_word(name == Value(key_named(f)) ? f : name);
-  if (!name.is_string() || name == Value(f::txn)) return {};
-  const std::pair usual(operation_name(name.as_symbol()), has_result_of_its_own(name));
-  if (usual_names_.size() < 32) usual_names_.emplace_back(f, usual);
-  return usual;
+  return record.is_object() ? read_members(record.as_object(), columns, lines)
+                            : read_op(record, columns, lines.emplace_back().op);
 }
 
 bool ForeignFields::read_usual(const Value::Object& members, std::vector<ForeignLine>& lines) {
-  static const Value kOk("ok"), kEmpty("");
-  const auto is_count = [](const Value* number) {
-    return number != nullptr && number->is_int() && number->as_int() >= 0 &&
-           number->as_int() < INT64_MAX;
-  };
-  const auto is_absent = [](const Value* value) { return value == nullptr || value->is_null(); };
-  ByRole fields{};
-  if (!sort_by_role(members, fields) || fields[kOther] != nullptr ||
-      !is_absent(fields[kMetadata]) || !is_count(fields[kCall]) || !is_count(fields[kReturn]) ||
-      (fields[kProcess] != nullptr && !is_count(fields[kProcess])) ||
-      (fields[kOutcome] != nullptr && *fields[kOutcome] != kOk) ||
-      (fields[kName] == nullptr && !find_nested(fields)))
-    return false;
-  const auto [name, has_result] = usual_name(*fields[kName]);
-  const Value *key = fields[kKey], *value = fields[kValue], *argument = fields[kInput],
-              *result = fields[kOutput];
-  if (name.empty() ||
-      (key != nullptr && !key->is_int() && (!key->is_string() || is_large_integer(*key))))
-    return false;
-  // As WholeOperation::take_values().
-  if (options_.read_for != ReadFor::kBuiltInModel) {
-    if (argument == nullptr) argument = value;
-    if (result == nullptr) result = value;
-  } else if (has_result) {
-    if (is_absent(result) && value != nullptr) result = value;
-  } else {
-    if (!is_absent(result) && *result != kEmpty && *result != Value(true)) return false;
-    result = argument = argument != nullptr ? argument : value;
-  }
-  const Process process{
-      process_number(fields[kProcess] != nullptr ? *fields[kProcess] : Value(whole_operations_))
-          .as_int()};
-  const Symbol key_name = key != nullptr ? key_named(*key) : Symbol();
-  ++whole_operations_;
-  has_return_field_ = true;
   lines.clear();
-  for (const Value* carried : {argument, result}) {
-    const bool completes = !lines.empty();
-    auto& [op, spelling] = lines.emplace_back();
-    op.time = {fields[completes ? kReturn : kCall]->as_int()};
-    op.process = process;
-    op.type = completes ? OpType::kOk : OpType::kInvoke;
-    op.f = name;
-    op.key = key_name;
-    if (carried != nullptr) op.value = *carried;
-    spelling.has_value = carried != nullptr;
-    spelling.numeric_key = key != nullptr && key->is_int();
-  }
-  return true;
+  return !read_members(members, {}, lines);
 }
 
-// The first record decides, so that a model gets all calls in one shape.
-std::optional<JsonError> ForeignFields::read_nested(Value::Object& members) {
-  if (!std::exchange(has_nested_fields_, true))
-    keeps_nested_whole_ =
-        options_.read_for == ReadFor::kProgramWithWholeCalls ||
-        (options_.read_for == ReadFor::kProgram && !has_only_plain_nested_fields(members));
-  if (!keeps_nested_whole_) return lift_nested(members);
-  copy_name_and_key(members);
+std::optional<JsonError> ForeignFields::read_members(const Value::Object& members,
+                                                     const JsonColumns& columns,
+                                                     std::vector<ForeignLine>& lines) {
+  using enum FieldRole;
+  record_.sort(members);
+  const bool has_type = record_.find(kType) != nullptr;
+  // A line of our own may have a field "start".
+  const bool is_line =
+      has_type && (outcome_named(record_[kType]) == OpType::kInvoke ||
+                   (record_.find(kReturn) == nullptr && record_.find(kDuration) == nullptr &&
+                    plain_word(record_.path_of(kType)) == "type"));
+  const RecordMapping& mapping = record_.mapping();
+  if (record_.find(kCall) != nullptr && !mapping.gives(kInvoke) &&
+      (!is_line || mapping.gives(kCall)))
+    return read_whole(columns, lines);
+  if (mapping.is_given()) return read_event(columns, lines.emplace_back());
+  Value::Object line = members;
+  respell_fields(line);
+  if (member_named(line, "type") == nullptr && member_named(line, "process") == nullptr)
+    return JsonError{1, R"("process" and "type", or "call" and "return")",
+                     field_names(members) + record_.advice()};
+  if (Value* f = member_named(line, "f"); f != nullptr && renamed(key_named(*f)) != key_named(*f))
+    *f = renamed(key_named(*f));
+  std::optional<JsonError> wrong = read_line(std::move(line), columns, lines.emplace_back());
+  if (wrong && !(is_line && outcome_named(record_[kType]) && record_.path_of(kName) == "f"))
+    wrong->found += record_.advice();
+  return wrong;
+}
+
+std::optional<JsonError> ForeignFields::read_whole(const JsonColumns& columns,
+                                                   std::vector<ForeignLine>& lines) {
+  using enum FieldRole;
+  Call call;
+  if (auto wrong = take_call(call)) return wrong;
+  if (record_.surplus()) return record_.surplus();
+  if (record_[kCall].is_null()) return JsonError{1, "a call time", "none"};
+  has_return_field_ =
+      has_return_field_ || record_.find(kReturn) != nullptr || record_.find(kDuration) != nullptr;
+  Value returned = record_[kReturn];
+  if (returned.is_null() && !record_[kDuration].is_null()) {
+    returned = sum_of(record_[kCall], record_[kDuration]);
+    if (returned.is_null())
+      return JsonError{1, "numbers as the call time and the duration",
+                       record_[kDuration].to_json()};
+  }
+  if (means_never(returned)) {
+    // Porcupine passes the output of such a call to the model like any other.
+    const bool returns_last = options_.read_for == ReadFor::kProgramWithWholeCalls &&
+                              returned == Value(INT64_MAX) && !record_[kOutput].is_null();
+    returned = returns_last ? Value(kReturnsLast.count) : Value();
+  }
+  Answer answer;
+  lines.resize(lines.size() + 2);
+  if (auto wrong = take_outcome(!returned.is_null(), answer, lines.back().spelling)) return wrong;
+  if (returned.is_null() && answer.type != OpType::kInfo)
+    return JsonError{1, "a return time", has_return_field_ ? "none" : "none" + record_.advice()};
+  if (auto wrong = take_result(call, answer)) return wrong;
+  record_.use({kTime, kId});
+  if (auto wrong =
+          make_line(call, {.value = call.argument}, record_[kCall], columns, lines.end()[-2]))
+    return wrong;
+  return make_line(call, answer, returned, columns, lines.back());
+}
+
+// A return may leave out all that its call has said.
+std::optional<JsonError> ForeignFields::read_event(const JsonColumns& columns, ForeignLine& line) {
+  using enum FieldRole;
+  const Value process = in_plain_words(record_[kProcess]);
+  const bool is_client = process != Value("nemesis") && process != Value("observer");
+  const Value& id = record_[record_.find(kId) != nullptr ? kId : kProcess];
+  const std::string pair = id.normalized().to_json();
+  const auto open = open_calls_.find(pair);
+  const bool invokes = record_.holds(kInvoke) || outcome_named(record_[kType]) == OpType::kInvoke;
+  if (id.is_null() || (is_client && !invokes && open == open_calls_.end()))
+    return JsonError{
+        1, "a call time, or an earlier call with the same id or process",
+        "neither" +
+            record_.advice(id.is_null() && record_.mapping().gives(kInvoke) ? "id=FIELD" : "")};
+  if (is_client && invokes && open != open_calls_.end())
+    return JsonError{1, fmt::format("the return of {:.60}", pair),
+                     "another call" + record_.advice("id=FIELD")};
+  if (record_.has_nested_fields() && record_.surplus()) return record_.surplus();
+  record_.use({kCall, kReturn, kDuration});
+  Call call;
+  if (!is_client || invokes) {
+    if (auto wrong = take_call(call)) return wrong;
+    Answer event{.value = call.name.has_result
+                              ? first_of(record_.find(kInput), record_.find(kValue))
+                              : call.argument};
+    if (!is_client) {
+      event.type =
+          invokes ? OpType::kInvoke : outcome_named(record_[kType]).value_or(OpType::kInfo);
+      return make_line(call, event, record_[kTime], columns, line);
+    }
+    // A client that has given up on a call goes on as another process.
+    if (busy_processes_.contains(call.process.to_json()))
+      call.process =
+          fmt::format("{}, call {}", key_named(call.process).text(), key_named(id).text());
+    if (auto wrong = make_line(call, event, record_[kTime], columns, line)) return wrong;
+    busy_processes_.insert(call.process.to_json());
+    open_calls_.emplace(pair, std::move(call));
+    return std::nullopt;
+  }
+  call = open->second;
+  // The history refuses a return that contradicts its call.
+  if (is_set(record_[kName])) call.name = name_of(record_[kName]);
+  if (is_set(record_[kKey])) call.key = record_[kKey];
+  Answer answer;
+  if (auto wrong = take_outcome(true, answer, line.spelling)) return wrong;
+  if (!is_known_operation(key_named(call.name.f)) && !call.name.has_result) {
+    answer.value = first_of(record_.find(kOutput), record_.find(kValue));
+  } else if (auto wrong = take_result(call, answer)) {
+    return wrong;
+  }
+  if (auto wrong = make_line(call, answer, record_[kTime], columns, line)) return wrong;
+  busy_processes_.erase(call.process.to_json());
+  open_calls_.erase(open);
   return std::nullopt;
+}
+
+std::optional<JsonError> ForeignFields::take_call(Call& call) {
+  using enum FieldRole;
+  static const Value kNameless("call"), kCas(f::cas);
+  // Without a process of its own, an operation is in no other one's session.
+  call.process = record_.find(kProcess) != nullptr ? record_[kProcess] : Value(calls_);
+  ++calls_;
+  if (!record_[kName].is_null()) {
+    call.name = name_of(record_[kName]);
+  } else if (is_for_program() &&
+             (record_[kInput].is_object() || record_.path_of(kInput) == "Input")) {
+    call.name.f = kNameless;  // a structure can say which operation it is
+  } else {
+    return JsonError{1, R"(the operation's name as "f")", "none" + record_.advice()};
+  }
+  call.key = record_[kKey];
+  call.argument =
+      first_of(record_.find(kInput), call.name.has_result ? nullptr : record_.find(kValue));
+  if (call.name.f == kCas && record_.mapping().gives(kOld))
+    call.argument = Value::pair(record_[kOld], call.argument.value_or(Value()));
+  return std::nullopt;
+}
+
+ForeignFields::Name ForeignFields::name_of(const Value& f) {
+  for (const auto& [spelled, name] : names_)
+    if (spelled == f && spelled.is_int() == f.is_int()) return name;
+  const Symbol other = renamed(key_named(f));
+  Name name{other != key_named(f) || is_for_program() ? Value(other) : f};
+  if (!is_for_program()) name.f = in_plain_words(name.f);
+  if (name.f.is_string()) name.f = operation_name(name.f.as_symbol());
+  name.has_result = !is_for_program() && has_result_of_its_own(name.f);
+  if (names_.size() < 32) names_.emplace_back(f, name);
+  return name;
+}
+
+std::optional<JsonError> ForeignFields::take_outcome(bool has_returned, Answer& answer,
+                                                     LineSpelling& spelling) {
+  using enum FieldRole;
+  const RecordMapping& mapping = record_.mapping();
+  const Value& word = record_[kType];
+  std::optional<OpType> type = word.is_null() ? std::nullopt : outcome_named(word);
+  if (mapping.is_given()) {
+    // One field may tell a call from a return, and nothing else.
+    if (!type && mapping.gives(kInvoke) && in_plain_words(word) == Value("return"))
+      type = OpType::kOk;
+    for (const auto& [condition, its] :
+         {std::pair{kOk, OpType::kOk}, {kInfo, OpType::kInfo}, {kFail, OpType::kFail}})
+      if (record_.holds(condition)) type = its;
+    if (!type && has_returned && record_.holds(kAbsent)) type = OpType::kOk;
+  }
+  if (!type && word.is_null() && !has_returned) type = OpType::kInfo;
+  if (!type && word.is_null() && !is_set(record_[kError]) && !mapping.gives(kOk)) {
+    type = OpType::kOk;
+    spelling.is_assumed_ok = assumes_outcomes_ = true;
+  }
+  if (type && type != OpType::kInvoke) {
+    answer.type = *type;
+    return std::nullopt;
+  }
+  const FieldRole telling = word.is_null() ? kError : kType;
+  const std::string_view path = record_.path_of(telling);
+  const std::string entry = path.empty() ? "info=FIELD:WORD"
+                            : word.is_null()
+                                ? fmt::format("info={}", path)
+                                : fmt::format("info={}:{}", path, key_named(word).text());
+  return JsonError{
+      1,
+      fmt::format(R"x("ok", "fail" (had no effect) or "info" (may have had one) as {:?})x",
+                  word.is_null() ? "type" : path),
+      (!word.is_null() ? word.to_json()
+       : path.empty()  ? "none"
+                       : "only an error") +
+          record_.advice(entry)};
+}
+
+// "value" stands for what has no field of its own.
+std::optional<JsonError> ForeignFields::take_result(const Call& call, Answer& answer) {
+  using enum FieldRole;
+  static const Value kTxn(f::txn), kCas(f::cas), kAcquire("acquire"), kEmpty("");
+  const Value *output = record_.find(kOutput), *value = record_.find(kValue);
+  const Value& f = call.name.f;
+  const bool is_absent = record_.mapping().gives(kAbsent) && record_.holds(kAbsent);
+  if (is_for_program() || f == kTxn) {
+    answer.value = is_absent && is_for_program() ? Value() : first_of(output, value);
+    if (!answer.value && !is_for_program()) answer.value = call.argument;
+    return std::nullopt;
+  }
+  if (call.name.has_result) {
+    if (output != nullptr && output->is_null() && value != nullptr) output = value;
+    answer.value = is_absent ? Value() : first_of(output, value);
+    if (output == nullptr || value == nullptr || *output == *value || !is_set(*value) ||
+        outcome_named(*output) != OpType::kOk)
+      return std::nullopt;
+    return JsonError{1, "one result of a read",
+                     fmt::format("{} and {:.60}", output->to_json(), value->to_json()) +
+                         record_.advice(fmt::format("type={}", record_.path_of(kOutput)))};
+  }
+  answer.value = call.argument;
+  if (answer.type != OpType::kOk || output == nullptr || output->is_null() || *output == kEmpty)
+    return std::nullopt;
+  const Value said = in_plain_words(*output);
+  if (said == Value(false) && (f == kCas || f == kAcquire)) {
+    answer.type = OpType::kFail;
+  } else if (outcome_named(said) != OpType::kOk &&
+             said != in_plain_words(call.argument.value_or(Value()))) {
+    return JsonError{
+        1, fmt::format("null, true or \"ok\" as the result of {}", f.to_json()),
+        said.to_json() + record_.advice(fmt::format("type={}", record_.path_of(kOutput)))};
+  }
+  return std::nullopt;
+}
+
+std::optional<JsonError> ForeignFields::make_line(const Call& call, const Answer& answer,
+                                                  const Value& time, const JsonColumns& columns,
+                                                  ForeignLine& line) {
+  const Value& error = record_[FieldRole::kError];
+  const bool has_error = answer.type != OpType::kInvoke && is_set(error);
+  // Most lines need nothing of what read_line() does, and this is several times as fast.
+  const bool has_plain_key = call.key.is_null() || call.key.is_int() ||
+                             (call.key.is_string() && !is_large_integer(call.key));
+  if (!options_.library_only && !has_error && !record_.has_side_fields() && is_count(time) &&
+      is_count(call.process) && has_plain_key && call.name.f.is_string() && is_set(call.name.f)) {
+    Op& op = line.op;
+    op.time = {time.as_int()};
+    op.process = {process_number(call.process).as_int()};
+    op.type = answer.type;
+    op.f = call.name.f.as_symbol();
+    if (!call.key.is_null()) op.key = key_named(call.key);
+    if (answer.value) op.value = *answer.value;
+    if (!record_.rest().empty()) op.extra = Value::object(record_.rest());
+    line.spelling.has_value = answer.value.has_value();
+    line.spelling.numeric_key = call.key.is_int();
+    return std::nullopt;
+  }
+  Value::Object members = record_.rest();
+  members.insert(members.end(), {{Symbol("process"), call.process},
+                                 {Symbol("type"), to_string(answer.type)},
+                                 {Symbol("f"), call.name.f},
+                                 {Symbol("key"), call.key},
+                                 {Symbol("time"), time}});
+  if (answer.value) members.emplace_back(Symbol("value"), *answer.value);
+  if (has_error) members.emplace_back(Symbol("error"), error);
+  std::optional<JsonError> wrong = read_line(std::move(members), columns, line);
+  if (wrong && call.name.f.is_int())
+    wrong->found += "; name numbered operations as in --rename 0=get,1=put";
+  return wrong;
 }
 
 std::optional<JsonError> ForeignFields::read_line(Value::Object members, const JsonColumns& columns,
@@ -525,9 +416,12 @@ std::optional<JsonError> ForeignFields::read_line(Value::Object members, const J
     if (value.is_null()) continue;
     // A data frame saves a column of integers with a gap as 1.0, 2.0, ...
     if (value.is_double() && name != "value" && is_op_field(field)) value = value.normalized();
-    if (name == "type") {
-      if (const Value word = plain_word(value); word == Value("invoke") || word == Value("ok") ||
-                                                word == Value("fail") || word == Value("info"))
+    if (name == "index" && value.is_int() && value.as_int() < 0) {
+      value = {};  // a recorder has left it unset
+    } else if (name == "type") {
+      if (const Value word = in_plain_words(value); word == Value("invoke") ||
+                                                    word == Value("ok") || word == Value("fail") ||
+                                                    word == Value("info"))
         value = word;
     } else if (name == "f" && value.is_string()) {
       value = operation_name(value.as_symbol());
@@ -568,15 +462,16 @@ bool ForeignFields::read_time(Value& time, LineSpelling& spelling) {
 }
 
 bool ForeignFields::respell(Op& op) {
+  if (record_.mapping().is_given()) return false;
   if (op.extra.is_object()) {
+    bool has_call = false, has_return = false;
     for (const auto& member : op.extra.as_object()) {
       const std::string word = plain_word(member.first.text());
       if (word != member.first.text() && is_op_field(Symbol(word))) return false;
+      has_call |= record_.role_of(member.first) == FieldRole::kCall;
+      has_return |= record_.role_of(member.first) == FieldRole::kReturn;
     }
-    Value::Object members = op.extra.as_object();
-    if (op.type != OpType::kInvoke && find_field(members, kCallNames) != members.end() &&
-        find_field(members, kReturnNames) != members.end())
-      return false;
+    if (op.type != OpType::kInvoke && has_call && has_return) return false;
   }
   op.f = operation_name(renamed(op.f));
   if (!op.process.is_client()) return true;
@@ -594,16 +489,15 @@ Symbol ForeignFields::operation_name(Symbol f) {
     return f.text().starts_with(':') ? Symbol(f.text().substr(1)) : f;
   for (const auto& [spelled, name] : operation_names_)
     if (spelled == f) return name;
-  const std::string word = plain_word(f.text());
-  const Symbol name =
-      std::ranges::find(kOperationNames, word) != std::end(kOperationNames) ? Symbol(word) : f;
+  const Symbol word(plain_word(f.text()));
+  const Symbol name = is_known_operation(word) ? word : f;
   if (operation_names_.size() < 32) operation_names_.emplace_back(f, name);
   return name;
 }
 
 Value ForeignFields::process_number(const Value& process) {
   if (process.is_string() && !process.as_text().empty()) {
-    Value word = plain_word(process);
+    Value word = in_plain_words(process);
     if (word == Value("nemesis") || word == Value("observer")) return word;
     return process_number(final_number(process.as_text()), Symbol(process.to_json()));
   }
@@ -637,6 +531,12 @@ std::string ForeignFields::process_legend() const {
   if (!renumbered) return "";
   if (process_numbers_.size() > entries.size()) entries.emplace_back("and so on");
   return fmt::format("processes were numbered: {}", fmt::join(entries, ", "));
+}
+
+void ForeignFields::describe(ReadingNotes& notes) const {
+  record_.describe(notes);
+  notes.assumes_outcomes = assumes_outcomes_;
+  for (const auto& [name, number] : process_numbers_) notes.process_names.emplace(number, name);
 }
 
 }  // namespace assay

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "checkers/history/formats/history_readers.h"
+#include "checkers/history/formatting.h"
 
 namespace assay {
 namespace {
@@ -56,6 +57,27 @@ bool starts_with_columns(std::string_view line) {
   if (process.empty() || line.find_first_not_of(" \t") == line.npos) return false;
   line.remove_prefix(line.find_first_not_of(" \t"));
   return line.starts_with(':');
+}
+
+std::string wrapped_list(std::string_view head) {
+  std::vector<std::string_view> path;
+  for (size_t at = 0; at < head.size() && head[at] != '['; ++at) {
+    if (head[at] == '{') path.emplace_back();
+    if (head[at] == '}' && !path.empty()) path.pop_back();
+    if (path.empty() && kBlanks.find(head[at]) == kBlanks.npos) return "";
+    if (head[at] != '"') continue;
+    const size_t begin = ++at;
+    while (at < head.size() && head[at] != '"') at += head[at] == '\\' ? 2 : 1;
+    const std::string_view rest = without_blanks(head.substr(std::min(at + 1, head.size())));
+    if (!rest.starts_with(':')) continue;
+    path.back() = head.substr(begin, at - begin);
+    const std::string_view value = without_blanks(rest.substr(1));
+    if (!value.starts_with('[')) continue;
+    if (without_blanks(value.substr(1)).starts_with('{'))
+      return fmt::to_string(fmt::join(path, "."));
+    at = std::min(head.find(']', at), head.size());
+  }
+  return "";
 }
 
 HistoryFormat format_that_fits(std::string_view head) {

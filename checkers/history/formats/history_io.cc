@@ -8,7 +8,10 @@
 #include "checkers/history/formats/history_io_fields.h"
 #include "checkers/history/formats/history_io_json.h"
 #include "checkers/history/formats/history_readers.h"
+#include "checkers/history/formats/record_mapping.h"
 #include "checkers/history/formats/text_encoding.h"
+#include "checkers/history/formatting.h"
+#include "checkers/history/reading_notes.h"
 
 namespace assay {
 namespace {
@@ -49,6 +52,8 @@ std::string_view archive_format(std::string_view head) {
 Result<History> read_from(std::unique_ptr<ByteSource> packed, const std::string& name,
                           const ReadOptions& options) {
   constexpr size_t kHeadBytes = 1 << 16;
+  const Result<RecordMapping> mapping = RecordMapping::parse(options.mapping);
+  if (!mapping) return mapping.error();
   auto source = unpacked(std::move(packed));
   if (!source) return source.error();
   source = as_utf8(std::move(*source));
@@ -71,16 +76,23 @@ Result<History> read_from(std::unique_ptr<ByteSource> packed, const std::string&
     source = with_cr_as_newline(std::move(*source));
   }
   const HistoryFormat format =
-      options.format == HistoryFormat::kGuess ? format_that_fits(*head) : options.format;
+      mapping->gives(FieldRole::kRecords)       ? HistoryFormat::kJson
+      : options.format == HistoryFormat::kGuess ? format_that_fits(*head)
+                                                : options.format;
   if (format == HistoryFormat::kGuess)
     return input_error(name + ":1:1: expected JSON Lines, a JSON array, CSV with a row of field "
                        "names, EDN, or Jepsen's history.txt or jepsen.log, found an unknown format: " +
                        edn_quoted(std::string_view(*head).substr(0, head->find('\n'))));
+  const std::string list = mapping->gives(FieldRole::kRecords) ? "" : wrapped_list(*head);
+  // A record may have a list of objects too, but then it says what it is first.
+  const std::string_view before = std::string_view(*head).substr(0, head->find('['));
+  const bool is_wrapped = !list.empty() && mapping->role_of(list) == FieldRole::kNone &&
+                          before.find("\"f\"") == before.npos && before.find("\"format\"") == before.npos;
   const std::unique_ptr<ByteSource> whole = put_back(std::move(*head), std::move(*source));
-  for (const FormatInfo& info : kFormats)
-    if (info.format == format) return info.reader(*whole, name, options);
-  ASSAY_CHECK(false, "format %d", static_cast<int>(format));
-  return input_error("");
+  Result<History> history = std::ranges::find(kFormats, format, &FormatInfo::format)->reader(*whole, name, options);
+  if (history || !is_wrapped || history.error().fault != Fault::kInput) return history;
+  return input_error(fmt::format("{}:1:1: expected an operation, found an object with the list {:.60?}; start from --map {:.80?}",
+                                 name, list, "records=" + list));
 }
 
 }  // namespace
@@ -100,7 +112,16 @@ std::vector<std::string> history_format_names() {
 Result<History> read_history(const std::string& path, const ReadOptions& options) {
   auto source = open_source(path);
   if (!source) return source.error();
-  return read_from(std::move(*source), path == "-" ? "<stdin>" : path, options);
+  const std::string name = path == "-" ? "<stdin>" : path;
+  if (std::error_code ignored; path != "-" && std::filesystem::is_regular_file(path, ignored))
+    return read_from(std::move(*source), name, options);
+  constexpr size_t kKeptBytesMax = 1 << 20;
+  Result<std::string> text = read_head(**source, kKeptBytesMax);
+  if (!text) return text.error();
+  if (text->size() == kKeptBytesMax) return read_from(put_back(std::move(*text), std::move(*source)), name, options);
+  Result<History> history = parse_history(*text, name, options);
+  if (history && history->header().reading) history->header().reading->text = std::move(*text);
+  return history;
 }
 
 Result<History> parse_history(std::string_view text, const std::string& name,

@@ -23,6 +23,8 @@ Result<History> read_porcupine_etcd(ByteSource& source, const std::string& name,
 
 // By the first bytes of a text; kGuess if it is in none of the formats.
 HistoryFormat format_that_fits(std::string_view head);
+// The path of a list of objects, in the object with which a text begins; empty if there is none.
+std::string wrapped_list(std::string_view head);
 
 // "0	:invoke	:read	nil": the columns of Jepsen's history.txt.
 bool starts_with_columns(std::string_view line);

@@ -6,6 +6,7 @@
 #include "checkers/history/formats/claim_audit.h"
 #include "checkers/history/formats/history_io_fields.h"
 #include "checkers/history/formats/history_readers.h"
+#include "checkers/history/formats/record_fields.h"
 #include "checkers/history/formats/value_fields.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/header_member.h"
@@ -65,6 +66,8 @@ Intake::Intake(const std::string& name, const ReadOptions& options, HistoryOrigi
   audit_.ignore_values();
 }
 
+const RecordMapping& Intake::mapping() const { return fields_.fields().mapping(); }
+
 HistoryHeader Intake::marked(HistoryHeader header) const {
   if (is_for_program()) set_header_member(header, kReadForProgram, true);
   return header;
@@ -79,6 +82,9 @@ void Intake::trust_spelling() {
 Result<void> Intake::set_header(const Value& object, const JsonColumns& columns,
                                 const PlaceOfColumn& place) {
   if (has_content_) return collector_.error(place(1), "expected an operation, found a header");
+  if (mapping().is_given())
+    return collector_.error(place(1),
+                            "expected another tool's records for --map, found Assay's header");
   HistoryHeader header;
   if (const auto wrong = read_header(object, columns, header))
     return collector_.error(place(wrong->column), wrong->message());
@@ -91,30 +97,45 @@ Result<void> Intake::set_header(const Value& object, const JsonColumns& columns,
 
 Result<void> Intake::add_record(const Value& record, const JsonColumns& columns,
                                 const PlaceOfColumn& place) {
-  if (is_header(record)) return set_header(record, columns, place);
-  if (shape_ == Shape::kOperations && !options_.library_only && record.is_object() &&
-      fields_.read_usual(record.as_object(), lines_))
-    return add_whole_operation(place(1));
+  if (is_header(record) && (!mapping().is_given() || record["format"] == Value("assay-history")))
+    return set_header(record, columns, place);
   lines_.clear();
   const auto wrong = trusted_ ? read_op(record, columns, lines_.emplace_back().op)
                               : fields_.read(record, columns, lines_);
   if (wrong) return collector_.error(place(wrong->column), wrong->message());
-  if (lines_.size() == 1) return add(lines_[0].op, lines_[0].spelling, place(1));
-  return add_whole_operation(place(1));
+  return add_lines(place(1));
+}
+
+void ScannedRecord::scan(LineScanner& scanner, std::string_view text, Form wanted) {
+  const bool is_taken = wanted == Form::kLine
+                            ? scanner.scan(text, op)
+                            : wanted == Form::kMembers && scanner.scan_members(text, members);
+  form = is_taken ? wanted : Form::kNone;
+  if (form == Form::kLine) spelling = {scanner.had_value(), scanner.had_numeric_key()};
+}
+
+ScannedRecord::Form Intake::usual_form() const {
+  using enum ScannedRecord::Form;
+  if (options_.library_only) return kNone;
+  return shape_ == Shape::kOperations || (mapping().is_given() && has_content_) ? kMembers : kLine;
+}
+
+std::optional<Result<void>> Intake::add_scanned(ScannedRecord& record, Place place) {
+  if (record.form == ScannedRecord::Form::kNone || record.form != usual_form()) return std::nullopt;
+  if (record.form == ScannedRecord::Form::kLine)
+    return respell(record.op) ? std::optional(add(record.op, record.spelling, place))
+                              : std::nullopt;
+  return fields_.read_usual(record.members, lines_) ? std::optional(add_lines(place))
+                                                    : std::nullopt;
 }
 
 std::optional<Result<void>> Intake::add_usual(std::string_view text, Place place) {
-  if (options_.library_only) return std::nullopt;
-  if (shape_ == Shape::kOperations) {
-    if (scanner_.scan_members(text, members_) && fields_.read_usual(members_, lines_))
-      return add_whole_operation(place);
-  } else if (scanner_.scan(text, scanned_) && respell(scanned_)) {
-    return add(scanned_, {scanner_.had_value(), scanner_.had_numeric_key()}, place);
-  }
-  return std::nullopt;
+  scanned_.scan(scanner_, text, usual_form());
+  return add_scanned(scanned_, place);
 }
 
-Result<void> Intake::add_whole_operation(Place place) {
+Result<void> Intake::add_lines(Place place) {
+  if (lines_.size() == 1) return add(lines_[0].op, lines_[0].spelling, place);
   if (auto same = expect_shape(Shape::kOperations, place); !same) return same;
   shape_ = Shape::kLines;  // of the two halves
   auto added = add(lines_[0].op, lines_[0].spelling, place);
@@ -221,16 +242,29 @@ void Intake::describe_ending(HistoryHeader& header) const {
     set_header_member(header, kTruncated, true);
 }
 
+// A flag may well be missing from a file, but any other field is misspelt.
+Result<void> Intake::check_mapping(Place end) {
+  for (const MappingRule& rule : fields_.fields().unmatched_rules()) {
+    if (rule.role < FieldRole::kInvoke && rule.role != FieldRole::kError &&
+        rule.role != FieldRole::kOld)
+      return collector_.error(
+          end,
+          fmt::format("expected the field of --map {:?} in some record, found none", rule.text));
+    collector_.warn(fmt::format("no record has the field of --map {:?}", rule.text));
+  }
+  if (shape_ != Shape::kOperations || fields_.has_return_field()) return {};
+  return collector_.error(end, R"(expected a field "return" or "end" in some record, found none)" +
+                                   fields_.fields().advice());
+}
+
 Result<History> Intake::finish(const Result<void>& read, Place end, const char* expected) {
   // An error in a held line comes before the reader's.
   if (auto released = release_held(); !released) return released.error();
   if (!read) return read.error();
   if (auto passed = keys_.finish(); !passed) return passed.error();
+  if (auto fits = has_content_ ? check_mapping(end) : Result<void>(); !fits) return fits.error();
   if (const auto problem = audit_.finish())
     return collector_.error(problem->place, problem->message);
-  if (shape_ == Shape::kOperations && !fields_.has_return_field())
-    return collector_.error(end,
-                            R"(expected a field "return" or "end" in some record, found none)");
   if (std::string legend = fields_.process_legend(); !legend.empty())
     collector_.warn(std::move(legend));
   if (auto skipped = side_steps_.finish(collector_); !skipped) return skipped.error();
@@ -244,6 +278,11 @@ Result<History> Intake::finish(const Result<void>& read, Place end, const char* 
   elle_.describe(history->mutable_header());
   describe_ending(history->mutable_header());
   history->mutable_header() = marked(history->header());
+  if (!trusted_) {
+    ReadingNotes notes{.unused = audit_.unused()};
+    fields_.describe(notes);
+    history->mutable_header().reading = std::make_shared<ReadingNotes>(std::move(notes));
+  }
   if (is_for_program() && !trusted_) history = with_values_from_other_fields(std::move(*history));
   if (!history) return history;
   if (time_unit_ns_ > 1 || fields_.has_timestamps() ||

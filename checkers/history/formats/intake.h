@@ -16,14 +16,28 @@
 
 namespace assay {
 
+class RecordMapping;  // record_mapping.h
+
+// What the fast scanner has made of a record's text.
+struct ScannedRecord {
+  enum class Form : uint8_t { kNone, kLine, kMembers };
+  Form form = Form::kNone;
+  Op op;
+  LineSpelling spelling;
+  Value::Object members;
+
+  void scan(LineScanner& scanner, std::string_view text, Form wanted);
+};
+
 class Intake {
  public:
   using PlaceOfColumn = std::function<Place(size_t)>;
 
-  // `options` must outlive it.
+  // `options` must outlive it, and its mapping must parse.
   Intake(const std::string& name, const ReadOptions& options, HistoryOrigin origin);
 
   HistoryCollector& collector() { return collector_; }
+  const RecordMapping& mapping() const;
   bool has_content() const { return has_content_; }
   // The file is Assay's own: its lines are taken as they are.
   void trust_spelling();
@@ -33,8 +47,10 @@ class Intake {
   // For readers that parse usual lines themselves. False if the line must go to add_record().
   bool respell(Op& op) { return trusted_ || fields_.respell(op); }
   Result<void> add(Op& op, const LineSpelling& spelling, Place place);  // may move from `op`
-  // A line or a whole operation of the usual form. Nothing: the text must go to add_record().
-  std::optional<Result<void>> add_usual(std::string_view text, Place place);
+  ScannedRecord::Form usual_form() const;                               // of the records so far
+  // Nothing: the record must go to add_record(), which can say where it is wrong.
+  std::optional<Result<void>> add_scanned(ScannedRecord& record, Place place);
+  std::optional<Result<void>> add_usual(std::string_view text, Place place);  // scans it first
   // A header, a line or a whole operation.
   Result<void> add_record(const Value& record, const JsonColumns& columns,
                           const PlaceOfColumn& place);
@@ -55,7 +71,8 @@ class Intake {
     Place place;
   };
   Result<void> expect_shape(Shape shape, Place place);
-  Result<void> add_whole_operation(Place place);  // of lines_
+  Result<void> add_lines(Place place);  // of lines_
+  Result<void> check_mapping(Place end);
   bool is_for_program() const { return options_.read_for != ReadFor::kBuiltInModel; }
   HistoryHeader marked(HistoryHeader header) const;
   void name_transaction(Op& op);
@@ -84,8 +101,7 @@ class Intake {
   int64_t time_unit_ns_ = 0;  // 0: not known yet
   std::vector<ForeignLine> lines_;
   LineScanner scanner_;
-  Op scanned_;
-  Value::Object members_;
+  ScannedRecord scanned_;
   std::unordered_map<int64_t, Symbol> renamed_;  // the f of open transactions, by process
 };
 

@@ -5,7 +5,9 @@
 #include "checkers/history/formats/edn_text.h"
 #include "checkers/history/formats/history_readers.h"
 #include "checkers/history/formats/intake.h"
+#include "checkers/history/formats/record_mapping.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/reading_notes.h"
 
 namespace assay {
 namespace {
@@ -28,6 +30,50 @@ class JsonReader {
   }
 
   Result<void> read_array() {
+    if (auto read = read_elements(); !read || torn_) return read;
+    return next_token() == TextInput::kEnd ? source_status()
+                                           : unexpected("the end of the file after the array");
+  }
+
+  // Reads the list that `records` names, in the object that begins here.
+  Result<void> read_inside(const MappingRule& records, const std::string& path, bool& has_list) {
+    if (next_token() != '{') return unexpected("an object around the records");
+    do {
+      input_.skip();
+      if (next_token() == '}') break;
+      Value name;
+      if (input_.peek() != '"' || !take_value() || parse_json(text_, name, nullptr))
+        return unexpected("a field's name");
+      if (next_token() != ':') return unexpected("':'");
+      input_.skip();
+      const std::string inner = path + plain_word(name.as_text());
+      const auto is_inside = [&](const std::string& one) { return one.starts_with(inner + "."); };
+      const Place start = input_.place();
+      if (records.matches(inner) && next_token() == '[') {
+        has_list = true;
+        if (auto read = read_elements(); !read || torn_) return read;
+      } else if (std::ranges::any_of(records.paths, is_inside) && next_token() == '{') {
+        if (auto read = read_inside(records, inner + ".", has_list); !read || torn_) return read;
+      } else if (next_token(); take_value()) {
+        skipped_.emplace_back(inner);
+      } else {
+        return intake_.collector().too_long(start, "a field beside the records");
+      }
+    } while (next_token() == ',');
+    if (input_.peek() == TextInput::kEnd && has_list) return cut_off("'}'");
+    if (input_.peek() != '}') return unexpected("',' or '}'");
+    input_.skip();
+    if (!path.empty()) return {};
+    if (!has_list)
+      return intake_.collector().error(
+          {1, 1}, fmt::format("expected the list of --map {:?}, found none", records.text));
+    return next_token() == TextInput::kEnd ? source_status()
+                                           : unexpected("the end of the file after the object");
+  }
+  const std::vector<Symbol>& skipped() const { return skipped_; }  // the fields beside that list
+
+ private:
+  Result<void> read_elements() {
     input_.skip();
     for (bool first = true; next_token() != ']' || !first; first = false) {
       if (next_token() == TextInput::kEnd) return cut_off("an object");
@@ -38,8 +84,7 @@ class JsonReader {
       input_.skip();
     }
     input_.skip();
-    return next_token() == TextInput::kEnd ? source_status()
-                                           : unexpected("the end of the file after the array");
+    return {};
   }
 
   int next_token() {
@@ -47,7 +92,6 @@ class JsonReader {
     return input_.peek();
   }
 
- private:
   Result<void> source_status() {
     if (!input_.failure()) return {};
     return intake_.collector().failure(input_.place(), *input_.failure());
@@ -60,12 +104,18 @@ class JsonReader {
     if (auto status = source_status(); !status) return status;
     if (!intake_.has_content()) return unexpected(expected);
     intake_.collector().warn_torn(input_.place().line, "is truncated: the array is not closed");
+    torn_ = true;
     return {};
   }
 
-  // Takes the text up to the bracket that closes the object; false if it is too long.
-  bool take_object() {
+  // Takes the text up to the bracket or quote that closes the value; false if it is too long.
+  bool take_value() {
     text_.clear();
+    if (std::string_view("{[\"").find(static_cast<char>(input_.peek())) == std::string_view::npos) {
+      while (input_.peek() != TextInput::kEnd && input_.peek() != ',' && input_.peek() != '}')
+        input_.skip();
+      return true;
+    }
     const uint64_t bytes_max = intake_.collector().text_bytes_max();
     bool in_string = false;
     for (size_t depth = 0; bytes_max == 0 || text_.size() <= bytes_max;) {
@@ -77,6 +127,7 @@ class JsonReader {
       if (c == '"') in_string = !in_string;
       if (in_string && c == '\n') return true;  // a missing quote: the parser says where
       if (in_string) continue;
+      if (c == '"' && depth == 0) return true;
       if (c == '{' || c == '[') ++depth;
       if ((c == '}' || c == ']') && --depth == 0) return true;
     }
@@ -91,7 +142,7 @@ class JsonReader {
                              "expected an object, found an array: arrays of sessions, as dbcop "
                              "writes them, are not supported; write one object per transaction");
     if (input_.peek() != '{') return unexpected("an object");
-    if (!take_object()) return collector.too_long(start, "an object");
+    if (!take_value()) return collector.too_long(start, "an object");
     if (auto status = source_status(); !status) return status;
     if (auto fits = collector.took(text_.size(), start); !fits) return fits;
     if (auto added = intake_.add_usual(text_, start)) return std::move(*added);
@@ -117,6 +168,7 @@ class JsonReader {
   TextInput& input_;
   Intake& intake_;
   std::string text_;
+  std::vector<Symbol> skipped_;
   bool torn_ = false;
 };
 
@@ -141,8 +193,17 @@ Result<History> read_json(ByteSource& source, const std::string& name, const Rea
     return intake.collector().error(
         input.place(), "expected an operation, found a comment that may hold one; remove the line");
   JsonReader reader(input, intake);
-  const Result<void> read = is_array ? reader.read_array() : reader.read_objects();
-  return intake.finish(read, input.place(), "an operation");
+  const auto records =
+      std::ranges::find(intake.mapping().rules(), FieldRole::kRecords, &MappingRule::role);
+  bool has_list = false;
+  const Result<void> read = intake.mapping().gives(FieldRole::kRecords)
+                                ? reader.read_inside(*records, "", has_list)
+                            : is_array ? reader.read_array()
+                                       : reader.read_objects();
+  Result<History> history = intake.finish(read, input.place(), "an operation");
+  if (history && history->header().reading)
+    std::ranges::copy(reader.skipped(), std::back_inserter(history->header().reading->unused));
+  return history;
 }
 
 }  // namespace assay

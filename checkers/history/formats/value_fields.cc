@@ -4,6 +4,7 @@
 #include <span>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/reading_notes.h"
 
 namespace assay {
 namespace {
@@ -39,6 +40,7 @@ class OtherField {
       return {};
     }
     history.warn(fmt::format("the model gets {} from {:?}", what, field_.text()));
+    std::erase(history.header().reading->unused, field_);
     return field_;
   }
 

@@ -155,14 +155,24 @@ void say_conventions(const History& history, const assay::Model& model, Verdict&
 void add_invalid_parts(const History& history, const assay::Model& model, const Parts& parts,
                        const std::vector<size_t>& invalid, const Budget& budget,
                        Verdict& verdict) {
-  ShrinkLimits limits{.work_max = 10'000'000, .work_max_once = 2'000'000, .exhausted = {}};
-  limits.exhausted = budget.exhausted;
-  std::vector<Verdict> told;
-  for (size_t i = 0; i < std::min(invalid.size(), kKeysExplained); ++i) {
-    const size_t part = invalid[i];
-    told.push_back(tell_part(history, model, parts.groups[part], parts.results[part],
-                             limits_for_key(limits, i)));
-  }
+  // Shrinking may take a multiple of the verdict's work. If that leaves no witness short enough to
+  // read, the shortest gets more until it is.
+  constexpr uint64_t kTimesTheVerdict = 10, kWorkMin = 100'000, kWorkMax = 10'000'000;
+  constexpr size_t kReadableOperationsMax = 5;
+  uint64_t work = 2 * history.size();
+  for (const PartResult& result : parts.results) work += result.found.counters.work;
+  const size_t explained = std::min(invalid.size(), kKeysExplained);
+  const auto tell_within = [&](size_t i, uint64_t most) {
+    return tell_part(history, model, parts.groups[invalid[i]], parts.results[invalid[i]],
+                     {.work_max = most, .work_max_once = most / 5, .exhausted = budget.exhausted});
+  };
+  const uint64_t share = std::min(std::max(kWorkMin, kTimesTheVerdict * work) / explained, kWorkMax);
+  std::vector<Verdict> told(explained);
+  in_parallel(explained, budget.jobs, [&](size_t i) { told[i] = tell_within(i, share); });
+  const auto length = [](const Verdict& one) { return one.witness.value_or(Witness{}).operations.size(); };
+  const auto shortest = std::ranges::min_element(told, {}, length);
+  for (uint64_t most = share; most < kWorkMax && length(*shortest) > kReadableOperationsMax;)
+    *shortest = tell_within(shortest - told.begin(), most = std::min(4 * most, kWorkMax));
   // First what no error mapping can explain away, then what is understood most easily.
   std::stable_sort(told.begin(), told.end(), [](const Verdict& a, const Verdict& b) {
     auto rank = [](const Verdict& v) {
@@ -220,7 +230,7 @@ Verdict check_model(const History& history, const Model& model, const Budget& bu
   parts.judge();
   const std::vector<size_t> invalid = parts.with(Outcome::kInvalid);
   budget.on_phase(invalid.empty() ? CheckPhase::kDecided : CheckPhase::kRefuted);
-  if (!invalid.empty() && !budget.explains) return {.name = verdict.name, .safety = Safety::kInvalid};
+  if (!invalid.empty() && !budget.explains) return without_witness(verdict);
   count_parts(history, parts.groups, parts.results, verdict);
   say_conventions(history, model, verdict);
   const std::vector<size_t> unknown = parts.with(Outcome::kUnknown);

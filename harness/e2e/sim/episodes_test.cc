@@ -224,7 +224,8 @@ TEST_F(SimulatedEpisodes, AFailureNamesItsEpisodeAndShrinksToAFewSteps) {
 TEST_F(SimulatedEpisodes, ReleasePairsEveryFaultButThoseThatTheUserRemoved) {
   const std::string plan = "certify --target raft --backend sim --plan -v --no-pack --profile ";
   EXPECT_THAT(command(plan + "release").out,
-              testing::AllOf(HasSubstr("generated scenarios transfer\n"), HasSubstr("generated scenarios clock+all\n"),
+              testing::AllOf(HasSubstr("generated scenarios transfer\n"),
+                             HasSubstr("generated scenarios clock+all\n"),
                              HasSubstr("generated scenarios transfer+all\n"),
                              HasSubstr("generated scenarios partition+transfer\n")));
   write("mine.json", R"({"extends": "release", "without": ["cover.transfer", "cover.restart"]})");
