@@ -12,7 +12,7 @@
       <property name="environment" value="simulator, Linux 6.1.0, 2 cores"/>
       <property name="started" value="2027-01-03T15:10:41Z"/>
       <property name="cluster" value="11 s old, with 89 keys (under 0.1 MB preloaded)"/>
-      <property name="preloaded" value="64 keys of the fill were read back"/>
+      <property name="fill" value="64 keys of the fill were read back"/>
       <property name="verdict" value="valid"/>
       <property name="folder" value="runs/fill"/>
       <property name="rerun" value="assay rerun runs/fill"/>

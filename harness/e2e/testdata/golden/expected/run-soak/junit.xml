@@ -13,7 +13,7 @@
       <property name="started" value="2027-01-03T15:10:18Z"/>
       <property name="soak" value="16.4 s with 239 operations and 1 fault showed no violation before this last segment; valid segments: 1 of 1"/>
       <property name="cluster" value="31 s old, with 66 keys (under 0.1 MB preloaded)"/>
-      <property name="preloaded" value="64 keys of the fill were read back"/>
+      <property name="fill" value="64 keys of the fill were read back"/>
       <property name="verdict" value="valid"/>
       <property name="folder" value="runs/soak"/>
       <property name="rerun" value="assay rerun runs/soak"/>
