@@ -106,7 +106,7 @@ function(assay_module_replay source)
 endfunction()
 
 function(assay_module_tests)
-  # Optimizing a test takes longer than running it (docs/internals/benchmarks.md).
+  # Optimizing a test takes longer than running it (docs/internals/measurements.md).
   target_compile_options(${name}_test PRIVATE -O0)
   assay_precompiled(${name}_test test_headers)
   # The linker keeps the first copy of an inline function, and takes these objects before the tests'

@@ -18,7 +18,7 @@ with_progress() {
   { "$@" 8>&-; } 8>"$progress_pipe"
 }
 
-# awk with the model of compile times (docs/internals/benchmarks.md), in CPU seconds.
+# awk with the model of compile times (docs/internals/measurements.md), in CPU seconds.
 estimate() { # PROGRAM ARGUMENT...
   estimate_program=$1
   shift

@@ -78,7 +78,10 @@ class Suspect {
     if (is_named_like_key(field_)) return true;
     if (!links_operations || 2 * operations.size() > history_.size()) return std::nullopt;
     if (!is_invalid_ && crossing_reads >= kReadsThatProveOneState) return std::nullopt;
-    return !follows_client || by_process.size() == history_.size();
+    const bool each_is_changed = std::ranges::none_of(
+        operations, [](const auto& one) { return std::ranges::all_of(one.second, is_read_name); });
+    return (is_invalid_ || each_is_changed) &&
+           (!follows_client || by_process.size() == history_.size());
   }
 
   // A time is on every line and never goes back within a process. Unlike a counter, it jumps

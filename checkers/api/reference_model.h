@@ -1,6 +1,6 @@
 // The reference model of the key-value API: the live keys under one prefix, and what each call
-// does to them. It is written from the specification in docs/api-calls.md, for clarity rather than
-// speed, and must share no code with any store. Pure.
+// does to them. It is written from the specification in docs/reference/protocol.md, for clarity
+// rather than speed, and must share no code with any store. Pure.
 #pragma once
 
 #include <cstdint>

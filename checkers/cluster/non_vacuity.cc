@@ -327,7 +327,7 @@ class Audit {
     if (tally.effect == kCorruption)
       return fmt::format("name a file that the store reads as it starts: `--set {}.files=GLOB`", tally.kind);
     if (tally.effect == kThreadStall)
-      return "stalls need a program with function names, and a function that runs during the fault (docs/inside.md)";
+      return "stalls need a program with function names, and a function that runs during the fault (docs/reference/faults.md)";
     if (header_.raw.text_or("backend", "") == "sim") return std::nullopt;
     if (tally.effect == kPowerLoss)
       return "keep all of the store's data in `{folder}/data`, the only directory that loses power "

@@ -1,5 +1,5 @@
 // Calls of a key-value API and their answers, typed: workloads write them, clients send them and
-// checkers read them. docs/api-calls.md specifies their JSON.
+// checkers read them. docs/reference/protocol.md specifies their JSON.
 //
 // An operation's key is a prefix, and all keys in its call and answer are relative to that. Keys
 // and values are texts in which each character, U+0000 to U+00FF, stands for one byte. Such texts

@@ -1,4 +1,4 @@
-// What a history says about generated and scripted episodes (docs/episodes.md).
+// What a history says about generated and scripted episodes (docs/reference/faults.md).
 #pragma once
 
 namespace assay {

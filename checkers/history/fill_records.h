@@ -1,5 +1,5 @@
-// What a history holds of the fill (docs/aging.md). Its requests are too many to record, so one
-// observer line sums up the answers that match. Each error and each mismatch is there.
+// What a history holds of the fill (docs/maintenance.md). Its requests are too many to record, so
+// one observer line sums up the answers that match. Each error and each mismatch is there.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // What a paced run exists for. The plan lists the goals, the pacer pursues them, and the coverage
-// checker holds the history to them (docs/reference/nemesis.md).
+// checker holds the history to them (docs/reference/faults.md).
 #pragma once
 
 #include <map>

@@ -1,5 +1,5 @@
-// The operations on logs and queues, and what a queue promises. docs/logs-and-queues.md specifies
-// them. An operation's key names its log or queue.
+// The operations on logs and queues, and what a queue promises. docs/reference/protocol.md
+// specifies them. An operation's key names its log or queue.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// A user's workload program, which answers the requests in docs/reference/workload-protocol.md.
+// A user's workload program, which answers the requests in docs/reference/protocol.md.
 // Not thread-safe.
 #pragma once
 

@@ -17,6 +17,7 @@
 #include "nemesis/nemesis.h"
 #include "nemesis/schedule/sequences.h"
 #include "results/assessment/anomaly_kinds.h"
+#include "results/assessment/failures.h"
 #include "results/assessment/obligations.h"
 #include "results/json_lists.h"
 #include "results/report/crashes.h"
@@ -103,7 +104,10 @@ std::string witness_context(const RunFolder& folder, const Verdict& verdict) {
   return text.empty() ? text : text + "\n";
 }
 
-std::string explain_run(const RunFolder& folder, const Verdict& verdict) {
+std::string explain_run(const RunFolder& folder, const Verdict& stored) {
+  const RunEvidence run = evidence_of(stored);
+  const std::vector<Failure> failures = group_failures({&run, 1}, {});
+  const Verdict verdict = failures.empty() ? stored : led_by(stored, failures.front().example);
   if (const std::string failure = stored_failure(verdict); !failure.empty())
     return report::log_safe(fmt::format("failed: {}\n\n", report::printable(failure))) +
            "The harness failed (exit code 255), which says nothing about the store.\n`assay "

@@ -182,7 +182,8 @@ const std::vector<GlossaryEntry>& glossary() {
        "call, return, duration, time, type, error and id. CONDITION=FIELD:WORD says when a\n"
        "record is an invoke, ok, fail or info, or when a read found its key absent; without\n"
        ":WORD, whenever the field is set. records=FIELD names their list in one object, and\n"
-       "ignore=FIELD drops a field. A dot leads into an object, and | separates alternatives.\n"
+       "ignore=FIELD drops a field. A dot leads into an object, * stands for any name, and |\n"
+       "separates alternatives.\n"
        "Next: `assay check FILE --map 'f=input.kind,return=ret,info=ok:false'`.\n"},
       {"history",
        {"histories"},
@@ -352,7 +353,8 @@ const std::vector<GlossaryEntry>& glossary() {
       {"requirement",
        {"not measured", "missed"},
        "--require limits throughput, p50, p90, p99, p99.9, errors, write-gap, lost-writes,\n"
-       "staleness, cpu-per-op or memory: 'p99<50ms', 'p99<2s@faults', 'write-gap<2s@kill'.\n"
+       "staleness, cpu-per-op, memory, growth, disk, restart or catch-up: 'p99<50ms',\n"
+       "'p99<2s@faults', 'write-gap<2s@kill'.\n"
        "The worst sample counts. A metric that was not measured is a miss. A miss exits 5.\n"},
       {"exited-unexpectedly",
        {"ended by itself"},

@@ -198,6 +198,8 @@ Table with_headings(Table table) {
     if (column == "what") column = "description";
     if (column == "shapes and victims") column = "modes and node selectors";
     if (column == "role") column = "preset";
+    if (column == "sequence") column = "scenario";
+    if (column == "clause") column = "id";
     if (column == "stands for") column = "what it shows";
   }
   return table;

@@ -38,10 +38,10 @@ std::string code(std::string_view text) {
 }
 
 std::string commands(const CommandInfo& program) {
-  std::string page =
-      head("Commands and options",
-           "`assay help COMMAND` prints the options below, and a [run file](../formats.md#spec) "
-           "takes most of those of `run`, with `_` for `-`.");
+  std::string page = head(
+      "Commands and options",
+      "`assay help COMMAND` prints the options below, and a [run file](../formats.md#run-file) "
+      "takes most of those of `run`, with `_` for `-`.");
   page += "\n| command | purpose |\n|---|---|\n";
   for (const CommandInfo& command : program.commands)
     page += fmt::format("| [`{0}`](#{0}) | {1} |\n", command.name, markdown_prose(command.help));
@@ -103,9 +103,9 @@ std::string member_rows(const std::string& path, const Value& schema, const Valu
 
 std::string members(const Value& schema) {
   return head("Fields of a description",
-              "A [description](../descriptions.md) needs `name`, `client`, [`claims`](claims.md), "
+              "A [description](../../describe.md) needs `name`, `client`, [`claims`](claims.md), "
               "and one of `start`, `image`, `groups`, `layouts` and `endpoints`.") +
-         "\nA *command* is a list of words with [placeholders](../descriptions.md#placeholders), "
+         "\nA *command* is a list of words with [placeholders](../../describe.md#placeholders), "
          "and a *duration* is a string such as `\"10s\"`.\n\n| field | type | meaning "
          "|\n|---|---|---|\n" +
          member_rows("", schema, schema);
@@ -116,7 +116,7 @@ std::string claims(const Value& schema) {
   for (const ClaimInfo& claim : all_claims())
     if (claim.source == ClaimSource::kOption) by_option.push_back(code(claim.name));
   return head("Claims",
-              "The field `claims` of a [description](../descriptions.md#claims) says what the "
+              "The field `claims` of a [description](../../describe.md#claims) says what the "
               "store promises, and Assay checks only that.") +
          "\nA boolean is false by default, unless its meaning begins with \"false\".\n\n| claim | "
          "type | meaning |\n|---|---|---|\n" +
@@ -157,7 +157,7 @@ std::string workload(std::string_view title, std::string_view summary,
 
 std::string workloads() {
   std::string page = head("List of workloads",
-                          "`--workload NAME` runs one of these [workloads](../workloads.md) on a "
+                          "`--workload NAME` runs one of these [workloads](../checks.md) on a "
                           "store that has its operations, and `--set` changes its settings.");
   for (const Workload* one : all_workloads())
     page +=

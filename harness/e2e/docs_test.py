@@ -10,7 +10,7 @@ from urllib.parse import unquote
 
 SOURCE = Path(__file__).resolve().parents[2]
 INDEX = "docs/README.md"
-REPORTS, FINDINGS = "targets/adapters/examples/findings", "docs/stores/findings.md"
+REPORTS, FINDINGS = "targets/adapters/examples/findings", "docs/findings.md"
 
 FENCED = re.compile(r"^[ \t]*(`{3,}|~{3,}).*?^[ \t]*\1", re.MULTILINE | re.DOTALL)
 CODE_SPAN = re.compile(r"(`+)(?:(?!\n\n).)+?\1", re.DOTALL)
@@ -87,7 +87,8 @@ def broken_links(root):
 def missing_named_pages(root):
     problems = []
     for file in source_files(root):
-        if file == Path(__file__).resolve():  # its fixtures name missing pages
+        # This file's fixtures name missing pages, and a released client stays as it was.
+        if file == Path(__file__).resolve() or file.name == "released_client.txt":
             continue
         for match in NAMED_PAGE.finditer(read(file)):
             path, _, anchor = match[0].partition("#")
@@ -119,7 +120,7 @@ class Manual(unittest.TestCase):
 
     def test_the_complete_description_is_shown_as_it_is(self):
         self.assertIn(read(SOURCE / "targets/adapters/examples/complete/store.json"),
-                      read(SOURCE / "docs/complete-description.md"))
+                      read(SOURCE / "docs/describe.md"))
 
     def test_the_index_lists_every_page(self):
         self.expect_none(unlisted_pages(SOURCE))

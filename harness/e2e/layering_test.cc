@@ -345,7 +345,6 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"harness/oracle/flawed_store.cc", {"stall"}},
       {"harness/run/host_monitor.cc", {"stall"}},
       {"results/report/run_strip.cc", {"stall"}},
-      {"checkers/history/formats/field_audit.cc", {"clock"}},   // a field with a time
       {"checkers/history/op.h", {"clock"}},                     // an observer's line
       {"harness/doctor.cc", {"clock"}},                         // a prerequisite
       {"harness/plan/notes.cc", {"membership"}},                // a topic in a sentence

@@ -1,6 +1,6 @@
 // The fill: the keys that outlive a segment. They are written before the load, age beside it, and
-// are then read from the nodes, the views and restored backups. See docs/aging.md. On the Loop's
-// thread.
+// are then read from the nodes, the views and restored backups. See docs/maintenance.md. On the
+// Loop's thread.
 #pragma once
 
 #include "harness/fill/aging_load.h"

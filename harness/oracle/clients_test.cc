@@ -1,4 +1,4 @@
-// Model stores whose client programs route, retry or get stuck. See docs/internals/oracle.md.
+// Model stores whose client programs route, retry or get stuck. See docs/internals/measurements.md.
 #include <gtest/gtest.h>
 
 #include <algorithm>

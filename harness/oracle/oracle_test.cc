@@ -1,5 +1,5 @@
 // Certifies model stores, and compares each certificate with what the model knows about itself.
-// See docs/internals/oracle.md.
+// See docs/internals/measurements.md.
 #include <gtest/gtest.h>
 
 #include <algorithm>

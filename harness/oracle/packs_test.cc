@@ -1,4 +1,4 @@
-// A packed suite is judged as its test cases would be. See docs/internals/oracle.md.
+// A packed suite is judged as its test cases would be. See docs/internals/measurements.md.
 #include <gtest/gtest.h>
 
 #include <algorithm>

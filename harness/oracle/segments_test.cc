@@ -1,5 +1,5 @@
 // A run, a soak and a restored cluster are judged alike, also when they are cut short. See
-// docs/internals/oracle.md.
+// docs/internals/measurements.md.
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Plans the fill of a run, and the segments of a soak and of a restore. See docs/aging.md.
+// Plans the fill of a run, and the segments of a soak and of a restore. See docs/maintenance.md.
 #pragma once
 
 #include <deque>

@@ -1,5 +1,5 @@
 // Plants errors in a history of a workload, under each claim for reads and with or without the
-// optional fields of answers. No error may pass. See docs/internals/oracle.md.
+// optional fields of answers. No error may pass. See docs/internals/measurements.md.
 #pragma once
 
 #include <gtest/gtest.h>

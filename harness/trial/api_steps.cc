@@ -34,7 +34,7 @@ void Steps::api_calls() {
     const auto wrong = api::compare_answers(call, model.apply(call, at, &actual).answer, actual);
     if (wrong)
       add(name, Grade::kWrong, fmt::format("{}: {}", api::abridged(wrong->call), wrong->what),
-          "answer as docs/api-calls.md describes, or remove the feature from claims.api");
+          "answer as docs/reference/protocol.md describes, or remove the feature from claims.api");
     maker.learn(call, actual, at);
     return !wrong;
   };

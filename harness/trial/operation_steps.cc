@@ -23,7 +23,7 @@ bool Steps::succeeded(const std::string& name, const Op& done) {
   add(name, Grade::kWrong, fmt::format("{}: expected ok, got {}", done.f.text(), words(done)),
       done.error && done.error->cls == Symbol("timeout")
           ? R"(a store that is still starting needs "ready", and a slow one a longer --op-timeout)"
-          : R"(implement it as docs/client-protocol.md describes, or remove it from "ops")");
+          : R"(implement it as docs/reference/protocol.md describes, or remove it from "ops")");
   return false;
 }
 

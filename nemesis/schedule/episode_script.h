@@ -1,4 +1,5 @@
-// An episode as data: the steps of a script that run under a workload's load (docs/episodes.md).
+// An episode as data: the steps of a script that run under a workload's load
+// (docs/reference/faults.md).
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // The inventory: all that there is to test in a store, and what became of each item. The planner
-// lists the items, and the histories decide which were tested. See docs/certify.md.
+// lists the items, and the histories decide which were tested. See docs/release.md.
 #pragma once
 
 #include <string>

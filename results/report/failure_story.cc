@@ -9,6 +9,8 @@
 #include "checkers/episode_context.h"
 #include "checkers/history/fill_records.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/topology.h"
+#include "checkers/words.h"
 #include "results/report/drawings.h"
 #include "results/report/file_words.h"
 #include "results/report/markup.h"
@@ -89,6 +91,19 @@ bool has_only_exit_code(const Report& report, const NodeCrash& crash) {
   });
 }
 
+// Those of one group that said so last, if there are several.
+std::vector<std::string> rival_leaders(const Report& report) {
+  const Topology topology(report.history.header());
+  std::map<std::string_view, const StatusSample*> last;
+  for (const StatusSample& sample : report.digest.samples) last[sample.node.text()] = &sample;
+  std::map<int, std::vector<std::string>> by_group;
+  for (const auto& [node, sample] : last)
+    if (sample->role == "leader") by_group[topology.group_of(sample->node)].emplace_back(node);
+  for (const auto& [group, leaders] : by_group)
+    if (leaders.size() > 1) return leaders;
+  return {};
+}
+
 }  // namespace
 }  // namespace story
 
@@ -166,6 +181,11 @@ FailureStory story_of(const Report& report, const Failure& failure) {
     for (const Operation& op : operations.last(std::min(operations.size(), story::kOperationsMax)))
       add(op, wrong && wrong->id() == op.id() ? "  (wrong)" : "");
   }
+  // A run that ends early has not healed its faults, under which two leaders are legal.
+  const Verdict* convergence = report.verdict.find("member-agreement/convergence");
+  if (const auto leaders = story::rival_leaders(report);
+      !leaders.empty() && convergence != nullptr && convergence->progress != Progress::kOk)
+    add_rows(story.facts, "leaders", {listed(leaders) + " each call themselves leader at the end"});
   for (const auto& [time, what] : events)
     story.events.push_back({Line(point_text(time, 3)), Line(what)});
   return story;

@@ -54,6 +54,21 @@ std::vector<RunFinding> found(const std::string& script, const char* checker = "
   return findings_of(*check_history(history_of(script, header), {checker}, {}));
 }
 
+TEST(FindingContext, AFailureNamesTheNodesThatStillCallThemselvesLeader) {
+  std::string script = stale_read() + "observer info phase {\"phase\":\"recovery\"} time=5s\n";
+  for (const int node : {1, 2, 3})
+    script += fmt::format(
+        R"(observer info status {{"node":"n{0}","role":"{1}","term":{0},"applied":{0}}} time=6s)"
+        "\n",
+        node, node == 2 ? "follower" : "leader");
+  const History history = history_of(script, R"({"nodes":["n1","n2","n3"],"spec":{}})");
+  const Result<Verdict> verdict = check_history(history, {}, {});
+  ASSERT_TRUE(verdict) << verdict.error().message;
+  const RunInfo info;
+  EXPECT_THAT(text_summary(Report(history, *verdict, info), {}),
+              HasSubstr("n1 and n3 each call themselves leader"));
+}
+
 TEST(FindingContext, EveryFormNamesTheEpisodeAndTheFingerprintStays) {
   const History history = history_of(
       migration() + stale_read() + begins(2000, "pause") + injects(2000, "start-pause"), kNodes);

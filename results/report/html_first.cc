@@ -185,7 +185,7 @@ std::string headline_html(const LedReport& led) {
   out += element("span", "badge",
                  "<svg width=\"22\" height=\"22\" viewBox=\"0 0 22 22\" aria-hidden=\"true\">" +
                      std::string(icon(headline.outcome)) + "</svg>" + headline.word);
-  out += element("span", "sentence", text_html(led.title(), kSentenceMax)) + "</h1>\n";
+  out += element("span", "sentence", led.failures().empty() ? text_html(led.title(), kSentenceMax) : code_html(led.title(), kSentenceMax)) + "</h1>\n";
   if (!led.subtitle().empty()) out += element("p", "subtitle", text_html(led.subtitle(), kSentenceMax));
   if (!headline.note.empty()) out += element("p", "expectation", text_html(headline.note));
   for (const std::string& line : requirement_lines(report.requirements)) out += element("p", "expectation", text_html(line));

@@ -103,13 +103,12 @@ std::optional<std::string> FieldAudit::note_outcome(const Op& op) {
         value.is_bool() && first_flags_.try_emplace(name, value).first->second != value;
     const bool says_failure = is_set(value) && mentions(name, kFailureWords);
     if (!varies && !says_failure && !(is_off && mentions(name, kSuccessWords))) continue;
-    const std::string condition =
-        fmt::format("{}{}", name.text(), mentions(name, kFailureWords) ? "" : ":false");
     return fmt::format(
         R"x(expected "ok", "fail" (had no effect) or "info" (may have had one) )x"
-        R"(as "type", found only {:?}, which seems to hold the outcome; give --map {:?}, )"
-        "or fail=, absent= or ignore= in its place",
-        name.text(), "info=" + condition);
+        R"(as "type", found only {0:?}, which may hold the outcome; give --map one of )"
+        "info={1}:WORD, fail={1}:WORD, absent={1}:WORD (a read found no key), "
+        "output={1} (a cas succeeded) and ignore={1}",
+        name.text(), name.text());
   }
   return std::nullopt;
 }

@@ -45,6 +45,7 @@ class FieldAudit {
   std::optional<std::string> note(const Op& op, const LineSpelling& spelling, Place place);
   std::optional<Problem> finish() const;
   const std::vector<Symbol>& unused() const { return unused_; }
+  const std::optional<Problem>& write_without_value() const { return writes_.first_without; }
   void ignore_values() { audits_values_ = false; }  // the names of operations tell nothing
 
  private:

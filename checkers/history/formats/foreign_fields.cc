@@ -141,8 +141,8 @@ std::optional<JsonError> ForeignFields::read_members(const Value::Object& member
                    (record_.find(kReturn) == nullptr && record_.find(kDuration) == nullptr &&
                     plain_word(record_.path_of(kType)) == "type"));
   const RecordMapping& mapping = record_.mapping();
-  if (record_.find(kCall) != nullptr && !mapping.gives(kInvoke) &&
-      (!is_line || mapping.gives(kCall)))
+  if (!mapping.gives(kInvoke) &&
+      (mapping.gives(kCall) || (record_.find(kCall) != nullptr && !is_line)))
     return read_whole(columns, lines);
   if (mapping.is_given()) return read_event(columns, lines.emplace_back());
   Value::Object line = members;
@@ -153,8 +153,15 @@ std::optional<JsonError> ForeignFields::read_members(const Value::Object& member
   if (Value* f = member_named(line, "f"); f != nullptr && renamed(key_named(*f)) != key_named(*f))
     *f = renamed(key_named(*f));
   std::optional<JsonError> wrong = read_line(std::move(line), columns, lines.emplace_back());
-  if (wrong && !(is_line && outcome_named(record_[kType]) && record_.path_of(kName) == "f"))
-    wrong->found += record_.advice();
+  if (!wrong) return wrong;
+  // Any entry makes the other usual names count for single events too.
+  for (const FieldRole role : {kProcess, kName, kType})
+    if (const std::string_view path = record_.path_of(role);
+        !path.empty() && plain_word(path) != to_string(role))
+      return JsonError{wrong->column, wrong->expected,
+                       wrong->found + record_.advice(fmt::format("{}={}", to_string(role), path))};
+  if (!record_.rest().empty() && !record_.has_side_fields())
+    wrong->found += record_.advice("ROLE=FIELD");
   return wrong;
 }
 
@@ -164,12 +171,15 @@ std::optional<JsonError> ForeignFields::read_whole(const JsonColumns& columns,
   Call call;
   if (auto wrong = take_call(call)) return wrong;
   if (record_.surplus()) return record_.surplus();
-  if (record_[kCall].is_null()) return JsonError{1, "a call time", "none"};
+  // Go leaves out a time of 0. An earlier call only allows more orders.
+  static const Value kZero(0);
+  const Value& called = record_.find(kCall) != nullptr ? record_[kCall] : kZero;
+  if (called.is_null()) return JsonError{1, "a call time", "none"};
   has_return_field_ =
       has_return_field_ || record_.find(kReturn) != nullptr || record_.find(kDuration) != nullptr;
   Value returned = record_[kReturn];
   if (returned.is_null() && !record_[kDuration].is_null()) {
-    returned = sum_of(record_[kCall], record_[kDuration]);
+    returned = sum_of(called, record_[kDuration]);
     if (returned.is_null())
       return JsonError{1, "numbers as the call time and the duration",
                        record_[kDuration].to_json()};
@@ -182,13 +192,13 @@ std::optional<JsonError> ForeignFields::read_whole(const JsonColumns& columns,
   }
   Answer answer;
   lines.resize(lines.size() + 2);
-  if (auto wrong = take_outcome(!returned.is_null(), answer, lines.back().spelling)) return wrong;
+  if (auto wrong = take_outcome(call, !returned.is_null(), answer, lines.back().spelling))
+    return wrong;
   if (returned.is_null() && answer.type != OpType::kInfo)
     return JsonError{1, "a return time", has_return_field_ ? "none" : "none" + record_.advice()};
   if (auto wrong = take_result(call, answer)) return wrong;
   record_.use({kTime, kId});
-  if (auto wrong =
-          make_line(call, {.value = call.argument}, record_[kCall], columns, lines.end()[-2]))
+  if (auto wrong = make_line(call, {.value = call.argument}, called, columns, lines.end()[-2]))
     return wrong;
   return make_line(call, answer, returned, columns, lines.back());
 }
@@ -237,7 +247,7 @@ std::optional<JsonError> ForeignFields::read_event(const JsonColumns& columns, F
   if (is_set(record_[kName])) call.name = name_of(record_[kName]);
   if (is_set(record_[kKey])) call.key = record_[kKey];
   Answer answer;
-  if (auto wrong = take_outcome(true, answer, line.spelling)) return wrong;
+  if (auto wrong = take_outcome(call, true, answer, line.spelling)) return wrong;
   if (!is_known_operation(key_named(call.name.f)) && !call.name.has_result) {
     answer.value = first_of(record_.find(kOutput), record_.find(kValue));
   } else if (auto wrong = take_result(call, answer)) {
@@ -255,6 +265,11 @@ std::optional<JsonError> ForeignFields::take_call(Call& call) {
   // Without a process of its own, an operation is in no other one's session.
   call.process = record_.find(kProcess) != nullptr ? record_[kProcess] : Value(calls_);
   ++calls_;
+  if (record_[kName].is_object() && !is_for_program())
+    return JsonError{
+        1, R"(the operation's name as "f")",
+        "an object" + record_.advice(fmt::format("f={0}.*,key={0}.*.FIELD,value={0}.*.FIELD",
+                                                 record_.path_of(kName)))};
   if (!record_[kName].is_null()) {
     call.name = name_of(record_[kName]);
   } else if (is_for_program() &&
@@ -283,8 +298,8 @@ ForeignFields::Name ForeignFields::name_of(const Value& f) {
   return name;
 }
 
-std::optional<JsonError> ForeignFields::take_outcome(bool has_returned, Answer& answer,
-                                                     LineSpelling& spelling) {
+std::optional<JsonError> ForeignFields::take_outcome(const Call& call, bool has_returned,
+                                                     Answer& answer, LineSpelling& spelling) {
   using enum FieldRole;
   const RecordMapping& mapping = record_.mapping();
   const Value& word = record_[kType];
@@ -296,7 +311,9 @@ std::optional<JsonError> ForeignFields::take_outcome(bool has_returned, Answer& 
     for (const auto& [condition, its] :
          {std::pair{kOk, OpType::kOk}, {kInfo, OpType::kInfo}, {kFail, OpType::kFail}})
       if (record_.holds(condition)) type = its;
-    if (!type && has_returned && record_.holds(kAbsent)) type = OpType::kOk;
+    if (!type && has_returned && (call.name.has_result || is_for_program()) &&
+        record_.holds(kAbsent, true))
+      type = OpType::kOk;
   }
   if (!type && word.is_null() && !has_returned) type = OpType::kInfo;
   if (!type && word.is_null() && !is_set(record_[kError]) && !mapping.gives(kOk)) {
@@ -309,10 +326,10 @@ std::optional<JsonError> ForeignFields::take_outcome(bool has_returned, Answer& 
   }
   const FieldRole telling = word.is_null() ? kError : kType;
   const std::string_view path = record_.path_of(telling);
-  const std::string entry = path.empty() ? "info=FIELD:WORD"
-                            : word.is_null()
-                                ? fmt::format("info={}", path)
-                                : fmt::format("info={}:{}", path, key_named(word).text());
+  const std::string entry =
+      word == Value(false)
+          ? fmt::format("info={}:false", path)
+          : fmt::format("ok={0}:WORD,fail={0}:WORD,info={0}:WORD", path.empty() ? "FIELD" : path);
   return JsonError{
       1,
       fmt::format(R"x("ok", "fail" (had no effect) or "info" (may have had one) as {:?})x",
@@ -346,7 +363,8 @@ std::optional<JsonError> ForeignFields::take_result(const Call& call, Answer& an
                          record_.advice(fmt::format("type={}", record_.path_of(kOutput)))};
   }
   answer.value = call.argument;
-  if (answer.type != OpType::kOk || output == nullptr || output->is_null() || *output == kEmpty)
+  if (answer.type != OpType::kOk || output == nullptr || output->is_null() || *output == kEmpty ||
+      (*output == Value(0) && f != kCas && f != kAcquire))
     return std::nullopt;
   const Value said = in_plain_words(*output);
   if (said == Value(false) && (f == kCas || f == kAcquire)) {

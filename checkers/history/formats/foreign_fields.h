@@ -81,7 +81,8 @@ class ForeignFields {
   std::optional<JsonError> read_event(const JsonColumns& columns, ForeignLine& line);
   std::optional<JsonError> take_call(Call& call);
   Name name_of(const Value& f);
-  std::optional<JsonError> take_outcome(bool has_returned, Answer& answer, LineSpelling& spelling);
+  std::optional<JsonError> take_outcome(const Call& call, bool has_returned, Answer& answer,
+                                        LineSpelling& spelling);
   std::optional<JsonError> take_result(const Call& call, Answer& answer);
   std::optional<JsonError> make_line(const Call& call, const Answer& answer, const Value& time,
                                      const JsonColumns& columns, ForeignLine& line);

@@ -150,7 +150,6 @@ TEST(ForeignFields, WhatIsAmbiguousIsRefusedWithItsCause) {
                              "\n";
   const std::pair<std::string, std::string> cases[] = {
       {invoke + R"({"process":0,"type":"ok","f":"read","result":1})", R"(found "result")"},
-      {invoke + R"({"process":0,"type":"ok","f":"read","value":null,"out":1})", R"(found "out")"},
       {invoke + R"({"process":0,"type":"ok","f":"read","got":1})", R"(found "got")"},
       {R"({"process":1,"type":"invoke","f":"write","value":1})"
        "\n" +
@@ -160,7 +159,6 @@ TEST(ForeignFields, WhatIsAmbiguousIsRefusedWithItsCause) {
        "as in the records before"},
       {invoke + R"(// {"process":0,"type":"ok","f":"read","value":1})",
        "a comment that may hold one"},
-      {"process,type,f,k\n0,invoke,read,a\n1,invoke,read,b\n", R"(expected "key", found "k")"},
       {"f,value,call,return,status\nwrite,1,1,2,error\n", R"("info" (may have had one))"},
       {"f,value,call,return,error\nwrite,1,1,2,timeout\n", "found only an error"},
       {"f,value,call,return,Err\nwrite,1,1,2,timeout\n", R"(found only "Err")"},
@@ -168,7 +166,6 @@ TEST(ForeignFields, WhatIsAmbiguousIsRefusedWithItsCause) {
       {"f,value,call,return,hit\nwrite,1,1,2,true\nwrite,2,3,4,false\n", R"(found only "hit")"},
       {"f,value,call,return,ok\nwrite,1,1,2,false\n", R"(as "ok", found false)"},
       {"f,value,start,duration\nwrite,1,1,2\n", R"(expected a field "return")"},
-      {"ts,process,type,f\n2,0,invoke,read\n1,1,invoke,read\n", R"(expected "time", found "ts")"},
       {R"({"history":[]})", R"(found the fields "history")"},
       {"f,value,call,return,status\nwrite,1,1,,ok\n", "expected a return time"},
       {"f,value,call,return\nwrite,1,2,1\n", "h:2:1: expected a return time at or after"},

@@ -248,10 +248,13 @@ Result<void> Intake::check_mapping(Place end) {
     if (rule.role < FieldRole::kInvoke && rule.role != FieldRole::kError &&
         rule.role != FieldRole::kOld)
       return collector_.error(
-          end,
+          {1, 1},
           fmt::format("expected the field of --map {:?} in some record, found none", rule.text));
     collector_.warn(fmt::format("no record has the field of --map {:?}", rule.text));
   }
+  for (const MappingRule& rule : fields_.fields().unmet_rules())
+    collector_.warn(
+        fmt::format("no record has false for --map {:?}; a missing field is null", rule.text));
   if (shape_ != Shape::kOperations || fields_.has_return_field()) return {};
   return collector_.error(end, R"(expected a field "return" or "end" in some record, found none)" +
                                    fields_.fields().advice());
@@ -265,6 +268,10 @@ Result<History> Intake::finish(const Result<void>& read, Place end, const char* 
   if (auto fits = has_content_ ? check_mapping(end) : Result<void>(); !fits) return fits.error();
   if (const auto problem = audit_.finish())
     return collector_.error(problem->place, problem->message);
+  if (const auto& write = audit_.write_without_value())
+    collector_.warn(fmt::format(
+        "line {} has no value, so it writes null; Go's omitempty leaves out 0 and \"\" too",
+        write->place.line));
   if (std::string legend = fields_.process_legend(); !legend.empty())
     collector_.warn(std::move(legend));
   if (auto skipped = side_steps_.finish(collector_); !skipped) return skipped.error();

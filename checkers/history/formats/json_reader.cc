@@ -47,12 +47,12 @@ class JsonReader {
       if (next_token() != ':') return unexpected("':'");
       input_.skip();
       const std::string inner = path + plain_word(name.as_text());
-      const auto is_inside = [&](const std::string& one) { return one.starts_with(inner + "."); };
+
       const Place start = input_.place();
       if (records.matches(inner) && next_token() == '[') {
         has_list = true;
         if (auto read = read_elements(); !read || torn_) return read;
-      } else if (std::ranges::any_of(records.paths, is_inside) && next_token() == '{') {
+      } else if (records.leads_into(inner) && next_token() == '{') {
         if (auto read = read_inside(records, inner + ".", has_list); !read || torn_) return read;
       } else if (next_token(); take_value()) {
         skipped_.emplace_back(inner);

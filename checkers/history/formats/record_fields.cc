@@ -42,6 +42,7 @@ RecordFields::Field& RecordFields::field(Field& parent, Symbol name) {
   const std::vector<MappingRule>& rules = mapping_.rules();
   if (const MappingRule* rule = mapping_.rule_for(one.path)) {
     one.role = rule->role;
+    if (one.role == FieldRole::kName && rule->paths.front().ends_with('*')) one.own_name = name;
     // Of two fields with one role, the one with our own name counts.
     one.rule = 2 * (rule - rules.data()) + (plain_word(name.text()) == to_string(one.role) ? 0 : 1);
   }
@@ -76,6 +77,7 @@ RecordFields::Field& RecordFields::field_at(Field& parent, size_t ordinal, Symbo
 }
 
 void RecordFields::sort(const Value::Object& members) {
+  ++records_;
   found_.fill({});
   input_ = output_ = {};
   std::ranges::fill(tested_, &kNoValue);
@@ -85,6 +87,12 @@ void RecordFields::sort(const Value::Object& members) {
   for (size_t i = 0; i < members.size(); ++i)
     take(top_, field_at(top_, i, members[i].first), members[i].second, Depth::kTop);
   if (input_.value != nullptr || output_.value != nullptr) open_containers();
+}
+
+// Advice is about the current record, but copying each of its values would be slow.
+void RecordFields::note(Field& one, const Value& value) const {
+  one.last_record = records_;
+  if (one.sample.is_null() || !has_used_roles_) one.sample = value;
 }
 
 void RecordFields::take_all(Field& parent, const Value& value, Depth depth) {
@@ -99,16 +107,23 @@ void RecordFields::take_all(Field& parent, const Value& value, Depth depth) {
 }
 
 void RecordFields::take(Field& parent, Field& one, const Value& value, Depth depth) {
-  if (one.sample.is_null()) one.sample = value;
-  for (const size_t rule : one.conditions)
+  note(one, value);
+  for (const size_t rule : one.conditions) {
     if (!value.is_null()) tested_[rule] = &value;
+    one.was_false |= value == Value(false);
+  }
   if (one.container != FieldRole::kNone && !value.is_scalar()) {
     Found& container = one.container == FieldRole::kInput ? input_ : output_;
     if (container.value == nullptr) return void(container = {&value, &one});
   }
   const bool is_entered = one.is_entered && !value.is_scalar();
   if (is_entered) take_all(one, value, depth);
-  if (one.role != FieldRole::kNone) return take_role(one, value, depth);
+  if (one.role != FieldRole::kNone) {
+    const bool has_moved_inside = is_entered && find(one.role) != nullptr;
+    one.is_used |= has_moved_inside;
+    if (!has_moved_inside) take_role(one, one.own_name.is_null() ? value : one.own_name, depth);
+    return;
+  }
   one.is_used |= is_entered || depth == Depth::kCopied || !one.conditions.empty();
   if (one.is_used || value.is_null()) return;
   if (parent.container == FieldRole::kNone) {
@@ -129,6 +144,7 @@ void RecordFields::take_role(Field& one, const Value& value, Depth depth) {
   if (one.role == FieldRole::kIgnore ||
       (depth == Depth::kCopied && !is_given && (!is_name_or_key || found.value != nullptr)))
     return void(one.is_used |= one.role != FieldRole::kIgnore || !is_given);
+  has_nested_name_ |= one.role == FieldRole::kName && one.name.text().size() != one.path.size();
   if (found.value == nullptr) return void(found = {&value, &one});
   if (is_given) {  // of alternatives, the first that has a value
     one.is_used = found.field->is_used = true;
@@ -164,7 +180,7 @@ void RecordFields::open_containers() {
     const Value::Object& members = input_.value->as_object();
     for (size_t i = 0; i < members.size() && !is_nested; ++i) {
       Field& one = field_at(*input_.field, i, members[i].first);
-      if (one.sample.is_null()) one.sample = members[i].second;
+      note(one, members[i].second);
       one.is_extra = reader_ != ReadFor::kBuiltInModel;  // it reaches the model inside the input
       is_nested = one.role == FieldRole::kName;
     }
@@ -197,10 +213,11 @@ std::string_view RecordFields::path_of(FieldRole role) const {
   return one == nullptr ? std::string_view() : one->path;
 }
 
-bool RecordFields::holds(FieldRole condition) const {
+bool RecordFields::holds(FieldRole condition, bool only_if_present) const {
   for (size_t i = 0; i < tested_.size(); ++i)
     if (const MappingRule& rule = mapping_.rules()[i];
-        rule.role == condition && rule.holds(*tested_[i]))
+        rule.role == condition && !(only_if_present && tested_[i]->is_null()) &&
+        rule.holds(*tested_[i]))
       return true;
   return false;
 }
@@ -214,12 +231,17 @@ void RecordFields::use(std::initializer_list<FieldRole> except) {
 // The entry for a role that has no field, with the first one whose value would fit.
 std::string RecordFields::suggestion(FieldRole role) const {
   for (const auto& one : fields_) {
+    if (one->last_record != records_) continue;
     const Value word = in_plain_words(one->sample);
-    const bool is_free = one->role == FieldRole::kNone;
-    if (role == FieldRole::kName
-            ? word.is_string() && is_known_operation(word.as_symbol())
-            : is_free && role == FieldRole::kReturn && could_be_time(one->sample))
-      return fmt::format("{}={}", to_string(role), one->path);
+    if (role == FieldRole::kName && word.is_string() && is_known_operation(word.as_symbol()))
+      return "f=" + one->path;
+    if (role == FieldRole::kReturn && one->role == FieldRole::kNone && could_be_time(one->sample)) {
+      const Value& call = found_[static_cast<size_t>(FieldRole::kCall)].field->sample;
+      const bool is_earlier =
+          call.is_int() && one->sample.is_int() && one->sample.as_int() < call.as_int();
+      const bool is_length = is_earlier || plain_word(one->path).find("dur") != std::string::npos;
+      return (is_length ? "duration=" : "return=") + one->path;
+    }
     if (role == FieldRole::kInvoke && (word == Value("call") || word == Value("start") ||
                                        word == Value("begin") || word == Value("request")))
       return fmt::format("invoke={}:{}", one->path, word.as_text());
@@ -230,9 +252,7 @@ std::string RecordFields::suggestion(FieldRole role) const {
 std::string RecordFields::advice(std::string_view missing) const {
   std::vector<std::string> entries, others;
   for (size_t i = 0; i < tested_.size(); ++i) entries.push_back(mapping_.rules()[i].text);
-  const auto lacks = [&](FieldRole role) {
-    return std::ranges::none_of(fields_, [&](const auto& one) { return one->role == role; });
-  };
+  const auto lacks = [&](FieldRole role) { return find(role) == nullptr && !mapping_.gives(role); };
   if (lacks(FieldRole::kName)) entries.push_back(suggestion(FieldRole::kName));
   if (const std::string events = suggestion(FieldRole::kInvoke);
       lacks(FieldRole::kCall) && !events.empty() && !mapping_.gives(FieldRole::kInvoke)) {
@@ -240,13 +260,14 @@ std::string RecordFields::advice(std::string_view missing) const {
   } else if (missing.empty() && !mapping_.gives(FieldRole::kInvoke)) {
     if (lacks(FieldRole::kCall)) entries.emplace_back("call=FIELD");
     if (lacks(FieldRole::kReturn) && lacks(FieldRole::kDuration))
-      entries.push_back(lacks(FieldRole::kCall) ? "return=FIELD" : suggestion(FieldRole::kReturn));
+      entries.push_back(find(FieldRole::kCall) == nullptr ? "return=FIELD"
+                                                          : suggestion(FieldRole::kReturn));
   }
   if (!missing.empty()) entries.emplace_back(missing);
   const std::string text = fmt::format("{:.300}", fmt::to_string(fmt::join(entries, ",")));
   for (const auto& one : fields_)
-    if (one->role == FieldRole::kNone && one->inside.empty() && one->conditions.empty() &&
-        (text + ",").find("=" + one->path + ",") == std::string::npos &&
+    if (one->last_record == records_ && one->role == FieldRole::kNone && one->inside.empty() &&
+        one->conditions.empty() && (text + ",").find("=" + one->path + ",") == std::string::npos &&
         others.size() < kFieldsNamedMax)
       others.push_back(fmt::format("{:.40?}", one->path));
   return fmt::format("; start from --map {:?}{}{}", text,
@@ -267,6 +288,16 @@ void RecordFields::describe(ReadingNotes& notes) const {
     if (!one->is_used && !one->is_extra && !one->sample.is_null() &&
         one->role != FieldRole::kIgnore)
       notes.unused.emplace_back(one->path);
+}
+
+std::vector<MappingRule> RecordFields::unmet_rules() const {
+  std::vector<MappingRule> unmet;
+  for (const auto& one : fields_)
+    for (const size_t index : one->conditions)
+      if (const MappingRule& rule = mapping_.rules()[index];
+          !one->was_false && rule.holds(false) && !rule.holds({}))
+        unmet.push_back(rule);
+  return unmet;
 }
 
 std::vector<MappingRule> RecordFields::unmatched_rules() const {

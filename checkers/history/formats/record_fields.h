@@ -27,7 +27,7 @@ class RecordFields {
   const Value* find(FieldRole role) const { return found_[static_cast<size_t>(role)].value; }
   const Value& operator[](FieldRole role) const;   // null if it is missing
   std::string_view path_of(FieldRole role) const;  // empty if it is missing
-  bool holds(FieldRole condition) const;
+  bool holds(FieldRole condition, bool only_if_present = false) const;
   const Value::Object& rest() const { return rest_; }        // without a role, and not null
   bool has_side_fields() const { return has_side_fields_; }  // such as "node", in the rest
   // A field that would be ignored although it has a meaning: the second one with a role, or an
@@ -35,11 +35,15 @@ class RecordFields {
   const std::optional<JsonError>& surplus() const { return surplus_; }
   void use(std::initializer_list<FieldRole> except);  // its roles were used
 
-  bool has_nested_fields() const { return has_nested_fields_; }  // some record had
+  bool has_nested_fields() const {
+    return has_nested_fields_ || has_nested_name_;
+  }  // some record had
   // "; start from --map ...", with the entry `missing` and all that the records so far suggest.
   std::string advice(std::string_view missing = "") const;
   void describe(ReadingNotes& notes) const;
   std::vector<MappingRule> unmatched_rules() const;  // whose field no record had
+  std::vector<MappingRule> unmet_rules()
+      const;  // outcomes for false, whose field was only ever true
 
  private:
   // A path at which some record had a value.
@@ -51,8 +55,10 @@ class RecordFields {
     std::vector<size_t> conditions;          // rules that look at it
     FieldRole container = FieldRole::kNone;  // kInput or kOutput, if it has such a name
     bool is_entered = false;                 // by the user's mapping
-    bool is_side_field = false, is_extra = false, is_used = false;
-    Value sample;  // the first that is not null
+    bool was_false = false, is_side_field = false, is_extra = false, is_used = false;
+    Value own_name;  // where that is the operation's, as in {"Put":{...}}
+    Value sample;    // not null, if any was
+    size_t last_record = 0;
     std::unordered_map<Symbol, Field*> inside;
     std::vector<Field*> last_order;  // records mostly have the same fields in the same order
   };
@@ -64,6 +70,7 @@ class RecordFields {
 
   Field& field(Field& parent, Symbol name);
   Field& field_at(Field& parent, size_t ordinal, Symbol name);
+  void note(Field& one, const Value& value) const;
   void take_all(Field& parent, const Value& value, Depth depth);
   void take(Field& parent, Field& one, const Value& value, Depth depth);
   void take_role(Field& one, const Value& value, Depth depth);
@@ -76,8 +83,10 @@ class RecordFields {
   Field top_;
   std::vector<std::unique_ptr<Field>> fields_;  // in order of appearance
   std::unordered_set<Symbol> extra_names_;
-  bool has_nested_fields_ = false, keeps_nested_whole_ = false, has_used_roles_ = false;
+  bool has_nested_name_ = false, has_nested_fields_ = false, keeps_nested_whole_ = false,
+       has_used_roles_ = false;
 
+  size_t records_ = 0;
   std::array<Found, kFieldRoles> found_;
   Found input_, output_;
   std::vector<const Value*> tested_;  // by rule of the user

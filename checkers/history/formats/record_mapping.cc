@@ -65,6 +65,16 @@ std::vector<std::string> paths_of(std::string_view text) {
   return paths;
 }
 
+// How many steps the pattern has after those that the path matches; negative if it does not.
+ptrdiff_t steps_beyond(std::string_view pattern, std::string_view path) {
+  if (pattern.find('.') == std::string_view::npos && pattern != "*")
+    return pattern == path ? 0 : -1;
+  const std::vector<std::string_view> wanted = pieces(pattern, '.'), found = pieces(path, '.');
+  for (size_t i = 0; i < found.size(); ++i)
+    if (i == wanted.size() || (wanted[i] != "*" && wanted[i] != found[i])) return -1;
+  return std::ssize(wanted) - std::ssize(found);
+}
+
 Result<MappingRule> rule_of(std::string_view entry) {
   const auto wrong = [&](const std::string& expected) {
     return input_error(fmt::format("expected {}, found {:.80?}", expected, entry));
@@ -139,15 +149,26 @@ bool MappingRule::matches(std::string_view path) const {
     for (const std::string_view ending : {"ns", "us", "ms", "ts", "at", "time"})
       if (word.ends_with(ending)) word.resize(word.size() - ending.size());
   }
-  return std::ranges::count(paths, word) > 0;
+  return std::ranges::any_of(paths,
+                             [&](const std::string& one) { return steps_beyond(one, word) == 0; });
+}
+
+bool MappingRule::leads_into(std::string_view path) const {
+  const std::string word = plain_word(path);
+  return std::ranges::any_of(paths,
+                             [&](const std::string& one) { return steps_beyond(one, word) > 0; });
 }
 
 bool MappingRule::holds(const Value& value) const {
   if (words.empty()) return is_set(value);
   const std::string word =
       value.is_string() ? plain_word(value.as_text()) : value.normalized().to_json();
+  // Go leaves out a flag that is false. For an outcome that would turn other operations into
+  // failures.
+  const bool may_be_omitted =
+      value.is_null() && (role == FieldRole::kInvoke || role == FieldRole::kAbsent);
   return std::ranges::count(words, word) > 0 ||
-         (value.is_null() && std::ranges::count(words, "false") > 0);
+         (may_be_omitted && std::ranges::count(words, "false") > 0);
 }
 
 Result<RecordMapping> RecordMapping::parse(std::string_view text, const std::string& source) {
@@ -183,12 +204,8 @@ FieldRole RecordMapping::role_of(std::string_view path) const {
 }
 
 bool RecordMapping::leads_into(std::string_view path) const {
-  const std::string start = plain_word(path) + ".";
-  return std::ranges::any_of(rules_, [&](const MappingRule& rule) {
-    return rule.is_given && std::ranges::any_of(rule.paths, [&](const std::string& one) {
-             return one.starts_with(start);
-           });
-  });
+  return std::ranges::any_of(
+      rules_, [&](const MappingRule& rule) { return rule.is_given && rule.leads_into(path); });
 }
 
 }  // namespace assay

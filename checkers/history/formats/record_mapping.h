@@ -2,7 +2,8 @@
 // user's, which comes first and replaces them role by role.
 //
 // A mapping is a list of entries, separated by commas or line breaks: ROLE=FIELD, or
-// CONDITION=FIELD:WORD. Dots lead into objects and lists, and "|" separates alternatives.
+// CONDITION=FIELD:WORD. Dots lead into objects and lists, "*" stands for any name, and "|"
+// separates alternatives.
 #pragma once
 
 #include <bitset>
@@ -58,7 +59,8 @@ struct MappingRule {
   std::string text;
 
   bool matches(std::string_view path) const;
-  bool holds(const Value& value) const;  // a missing field is null, and also false
+  bool leads_into(std::string_view path) const;
+  bool holds(const Value& value) const;  // a missing field is null
 };
 
 class RecordMapping {

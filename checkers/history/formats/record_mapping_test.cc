@@ -47,6 +47,27 @@ TEST(Mapping, WordsAndFlagsDecideOutcomes) {
   EXPECT_THAT(mapped(mapping, head + "put,1,1,2,500,\n"), HasSubstr("h:2:1: expected \"ok\""));
 }
 
+TEST(Mapping, AnOutcomeIsNotTakenFromAMissingFlag) {
+  const std::string text = "f,value,call,return,swapped\nput,1,1,2,\ncas,\"[2,3]\",3,4,false\n";
+  for (const char* mapping : {"fail=swapped:false", "output=swapped"})
+    EXPECT_EQ(mapped(mapping, text),
+              "0 invoke put  1; 0 ok put  1; 1 invoke cas  [2,3]; 1 fail cas  [2,3]");
+  const Result<History> omitted =
+      parse_history("f,value,call,return,good\nput,1,1,2,true\nput,2,3,4,\n", "h",
+                    {.mapping = "info=good:false"});
+  ASSERT_TRUE(omitted) << omitted.error().message;
+  EXPECT_THAT(omitted->warnings(), ElementsAre(HasSubstr("a missing field is null")));
+}
+
+TEST(Mapping, AVariantOfRustNamesItsOperation) {
+  EXPECT_EQ(
+      mapped("f=op.*,key=op.*.key,input=op.*.value,output=result.Ok,info=result.Err",
+             R"({"op":{"Put":{"key":"x","value":1}},"start":1,"end":2,"result":{"Err":"late"}})"
+             "\n"
+             R"({"op":{"Get":{"key":"x"}},"start":3,"end":4,"result":{"Ok":1}})"),
+      "0 invoke put x 1; 0 info put x 1; 1 invoke get x null; 1 ok get x 1");
+}
+
 TEST(Mapping, AReturnNeedsOnlyTheIdOfItsCall) {
   const std::string mapping = "invoke=Kind:false,id=Id,f=Value.Op,key=Value.Key,value=Value.Value";
   const std::string put =

@@ -68,12 +68,18 @@ TEST_F(RecordForms, HarmlessFieldsAreNamedAndChangeNoVerdict) {
   const Ended valid = check_table(head + rows);
   EXPECT_EQ(valid.code, 0);
   EXPECT_EQ(valid.err, "");
+  EXPECT_EQ(
+      check_table(head + "0,put,1,1,2,a,,\n1,get,1,3,4,a,,\n1,get,1,5,6,a,,\n0,get,1,7,8,b,,\n")
+          .code,
+      0);
 }
 
 TEST_F(RecordForms, AFieldWithANameLikeAKeyIsTriedAsOne) {
   const std::string text = "process,f,k,value,call,return\n0,write,a,1,1,2\n1,read,b,,3,4\n";
   EXPECT_THAT(check_table(text).err, HasSubstr(R"(expected --map "key=k")"));
   EXPECT_EQ(check_table(text, "--map ignore=k").code, 1);
+  EXPECT_THAT(check_table("f,value,out,call,return\nwrite,1,,1,2\nread,,1,3,4\n").err,
+              HasSubstr(R"(expected --map "output=out")"));
 }
 
 TEST_F(RecordForms, AQuietCheckMakesNoWitness) {

@@ -63,7 +63,7 @@ TEST_P(AgedStores, GetTheRightVerdictAlsoFromTheHistory) {
 
 const AgedCase kQuickAgedCases[] = {
     {"BackupSkipsCas", "--time-limit=1s --nemesis=backup --set=s.flaw=backup-skips-cas", 1,
-     "restore/backup/lost"},
+     "holds .*into nodes/n./.backups/.*restored into a new cluster.*restore/backup/lost"},
 };
 
 const AgedCase kSlowAgedCases[] = {

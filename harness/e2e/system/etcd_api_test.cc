@@ -26,7 +26,7 @@ class EtcdApiCalls : public testing::Test {
   ScratchFolder scratch_;
 };
 
-// Without compaction, whose bugs in etcd 3.4.23 are listed in docs/stores/findings.md.
+// Without compaction, whose bugs in etcd 3.4.23 are listed in docs/findings.md.
 TEST_F(EtcdApiCalls, MatchTheModelOverBothTransports) {
   for (const char* protocol : {"etcd.protocol=json", "etcd.protocol=grpc"})
     expect_valid({"--target", "etcd", "--set", protocol, "--workload", "api", "--set",

@@ -1,4 +1,4 @@
-// Membership changes and upgrades on real etcd, and the published bugs of docs/stores/findings.md.
+// Membership changes and upgrades on real etcd, and the published bugs of docs/findings.md.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

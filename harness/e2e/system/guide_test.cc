@@ -24,7 +24,7 @@ struct Command {
   std::string shown;
 };
 
-enum class GuidePart : uint8_t { kQuick, kWhole };
+enum class GuidePart : uint8_t { kQuick, kAllButLong, kWhole };
 
 std::string without_numbers(const std::string& text) {
   return std::regex_replace(text, std::regex("[0-9 \n]+"), " ");
@@ -56,7 +56,9 @@ void expect_commands_work(const std::string& guide, size_t at_least,
   fs::create_symlink(bin_dir() + "/assay", scratch.path() + "/assay");
   fs::create_symlink(source_dir() + "/targets", scratch.path() + "/targets");
   for (const Command& command : commands) {
-    if (part == GuidePart::kQuick && command.line.ends_with("# takes minutes")) return;
+    const bool is_long = command.line.ends_with("# takes minutes");
+    if (is_long && part == GuidePart::kQuick) return;
+    if (is_long && part == GuidePart::kAllButLong) continue;
     const Launch launch{.argv = {"/bin/sh", "-c", "PATH=$PWD:$PATH; " + command.line},
                         .folder = scratch.path()};
     const Ended ended = e2e::run(launch, std::chrono::seconds(480));
@@ -81,13 +83,13 @@ TEST(Alone, TheGuideEndsWithACertificate) {
 
 TEST(Guide, TheExamplesOfDescriptionsWorkAsPrinted) {
   ASSAY_SKIP_IF(prerequisites::missing_program("python3") + prerequisites::missing_program("etcd"));
-  expect_commands_work("docs/reference/descriptions.md", 3);
+  expect_commands_work("docs/maintenance.md", 2);
 }
 
 TEST(Guide, TheCompleteDescriptionWorksAsPrinted) {
   ASSAY_SKIP_IF(prerequisites::missing_program("python3") +
                 prerequisites::missing_program("etcdctl"));
-  expect_commands_work("docs/complete-description.md", 3);
+  expect_commands_work("docs/describe.md", 6, GuidePart::kAllButLong);
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
 // Calibration measures a profile: it runs the ordinary suite against the bundled store with one
-// planted bug at a time. See docs/internals/calibrate.md.
+// planted bug at a time. See docs/internals/measurements.md.
 #pragma once
 
 #include <string>

@@ -2,7 +2,7 @@
 """Compares named sequences with generated episodes on the planted bugs, in the simulator.
 
 Each schedule runs the profile's test cases in their order, until one finds the bug or the simulated
-time of one pass with sequences is spent. See docs/internals/calibrate.md.
+time of one pass with sequences is spent. See docs/internals/measurements.md.
 """
 
 import argparse

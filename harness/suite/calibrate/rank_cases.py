@@ -2,7 +2,7 @@
 """Measures how soon each test case of a profile finds each planted bug.
 
 The simulator's invariants are off, so only what a real run could see counts. Prints, for each bug,
-the cases that found it, the fastest first. See docs/internals/calibrate.md.
+the cases that found it, the fastest first. See docs/internals/measurements.md.
 """
 
 import argparse

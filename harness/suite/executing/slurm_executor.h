@@ -1,4 +1,4 @@
-// The executor that runs each attempt as a Slurm task (docs/slurm.md).
+// The executor that runs each attempt as a Slurm task (docs/nightly.md).
 #pragma once
 
 #include "harness/suite/executing/executor.h"

@@ -1,5 +1,5 @@
 // Packs the test cases of a round onto fewer clusters. A pack is one run with all goals and all
-// workloads of its members. Pure. See docs/internals/scheduling.md.
+// workloads of its members. Pure. See docs/internals/architecture.md.
 #pragma once
 
 #include "harness/suite/planning/case_fitter.h"

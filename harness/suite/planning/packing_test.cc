@@ -125,7 +125,7 @@ TEST_F(PackingTest, APackedSuiteHasEveryGoalOfItsTestCases) {
     }
 }
 
-// Whoever adds a required goal makes room for it (docs/internals/scheduling.md).
+// Whoever adds a required goal makes room for it (docs/internals/architecture.md).
 TEST_F(PackingTest, TheRequiredGoalsOfQuickStayWithinTheirBudget) {
   const CertifyRequest request{.target = everything_, .profile = *load_profile("quick")};
   const Suite suite = suite_of(request);

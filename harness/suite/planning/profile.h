@@ -1,4 +1,4 @@
-// Profile: the test cases of a suite, independent of any target. See docs/profiles.md.
+// Profile: the test cases of a suite, independent of any target. See docs/reference/profiles.md.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,5 @@
 // RoundPlan: fits one round of a suite to its time. It decides which test cases are required, and
-// the load and the length of each. Pure. See docs/profiles.md.
+// the load and the length of each. Pure. See docs/reference/profiles.md.
 #pragma once
 
 #include <set>

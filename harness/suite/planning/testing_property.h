@@ -1,4 +1,4 @@
-// Seeded properties that count their failures. See docs/internals/oracle.md.
+// Seeded properties that count their failures. See docs/internals/measurements.md.
 #pragma once
 
 #include <gtest/gtest.h>

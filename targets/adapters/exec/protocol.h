@@ -1,6 +1,6 @@
 // The client program's protocol: what Assay writes on its standard input and reads from its
 // standard output, one JSON object a line. Pure: no process here.
-// docs/client-protocol.md specifies it.
+// docs/reference/protocol.md specifies it.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // A pipe on which a client or a workload program may respond instead of its standard output, where
-// any library can print (docs/client-protocol.md).
+// any library can print (docs/reference/protocol.md).
 #pragma once
 
 #include <sys/stat.h>

@@ -1,4 +1,4 @@
-// Collects the events that a client program prints during a watch (docs/client-protocol.md).
+// Collects the events that a client program prints during a watch (docs/reference/protocol.md).
 // Errors say how the program broke the protocol.
 #pragma once
 

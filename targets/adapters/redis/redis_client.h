@@ -69,7 +69,7 @@ struct RedisRedirect {
 Result<std::optional<RedisRedirect>> redis_redirect_of(const RedisReply& reply, const NodeInfo& from,
                                                        const std::vector<RedisServer>& cluster);
 
-// The table of docs/stores/redis.md.
+// The table of targets/adapters/redis/README.md.
 struct RedisErrorMeaning {
   std::string_view begins;  // of the error's text
   std::string_view cls;     // the operation's error class (targets/api/target.h)

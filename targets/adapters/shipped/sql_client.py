@@ -1,6 +1,6 @@
 """Assay client for the protocols of PostgreSQL and MySQL.
 
-docs/stores/postgresql.md and docs/stores/mariadb.md explain the mapping.
+postgres/README.md and mariadb/README.md explain the mapping.
 
 Every change runs in an explicit transaction, so only an error at COMMIT leaves its outcome unknown.
 """
@@ -272,7 +272,7 @@ class Sql(Session):
         if not by_index:
             self.cursor.execute(f"SELECT k, v FROM {self.table} WHERE k LIKE %s", (like(prefix),))
         elif not self.database.select_by_index(self.cursor, self.table, prefix):
-            sys.exit(f"the view needs the index {self.table}_by_key (docs/aging.md)")
+            sys.exit(f"the view needs the index {self.table}_by_key (docs/maintenance.md)")
         return [[os.fsdecode(k), decode(v), None] for k, v in self.cursor.fetchall()]
 
     def rows_of(self, key: str) -> Json:

@@ -1,4 +1,4 @@
-// For differential_test.cc: the rules of docs/reference/disk-faults.md by which the model and ext4
+// For differential_test.cc: the rules of docs/reference/disk.md by which the model and ext4
 // may differ. They follow the calls on ext4, and share no logic with the model.
 #pragma once
 

@@ -1,5 +1,5 @@
 // Raft's safety properties, checked inside the simulator after every step of a node. They show a
-// bug long before a client could. docs/reference/simulator.md lists them.
+// bug long before a client could. docs/internals/simulator.md lists them.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The client of store.json (docs/complete-description.md)."""
+"""The client of store.json (docs/describe.md)."""
 import json
 from base64 import b64decode, b64encode
 from http.client import HTTPConnection, HTTPException

@@ -1,4 +1,4 @@
-// Package assay implements Assay's client protocol (docs/client-libraries.md).
+// Package assay implements Assay's client protocol (docs/clients.md).
 //
 // Pass Serve a function that connects to a node. Each session has its own connection and
 // goroutine, so an operation may block.

@@ -28,7 +28,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Assay's client protocol for Java 11 and later (docs/client-libraries.md).
+ * Assay's client protocol for Java 11 and later (docs/clients.md).
  *
  * <p>Pass {@link #serve} a function that connects to a node. Each session has its own connection
  * and thread, so an operation may block. A value is null, a Boolean, Long (BigInteger beyond 64

@@ -1,4 +1,4 @@
-"""Assay's client protocol for Python 3.10 and later (docs/client-libraries.md).
+"""Assay's client protocol for Python 3.10 and later (docs/clients.md).
 
 Subclass Session with a method for each operation, and pass the class to serve(). Each session has
 its own object and thread, so a method may block.

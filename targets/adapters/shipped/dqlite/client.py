@@ -1,6 +1,6 @@
 """Assay client for dqlite: sends SQL to the program in node/.
 
-The argument maps peer addresses to node names. docs/stores/dqlite.md explains the mapping.
+The argument maps peer addresses to node names. README.md explains the mapping.
 """
 import json
 import socket

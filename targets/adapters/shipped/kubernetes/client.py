@@ -1,4 +1,4 @@
-"""Assay client for the Kubernetes API; docs/stores/kubernetes.md explains the mapping.
+"""Assay client for the Kubernetes API; README.md explains the mapping.
 
 Usage: client.py KIND READS UPDATES ETCD_PORT
 """

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""client.py W ADDRESS=NODE,...: Assay client for MongoDB (docs/stores/mongodb.md)."""
+"""client.py W ADDRESS=NODE,...: Assay client for MongoDB (README.md)."""
 import importlib
 import itertools
 import sys

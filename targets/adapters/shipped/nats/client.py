@@ -1,7 +1,7 @@
 """Assay client for NATS JetStream, through the C library libnats.
 
 All logs are subjects of one stream, so an offset is a sequence number of that stream.
-docs/stores/nats.md explains the mapping.
+README.md explains the mapping.
 """
 import argparse
 import base64

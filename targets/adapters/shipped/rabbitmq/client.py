@@ -1,6 +1,6 @@
 """Assay client for RabbitMQ's quorum queues, through pika.
 
-docs/stores/rabbitmq.md explains the mapping.
+README.md explains the mapping.
 """
 import importlib
 import sys

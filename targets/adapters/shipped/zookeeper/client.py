@@ -1,4 +1,4 @@
-"""Assay client for ZooKeeper; docs/stores/zookeeper.md explains the mapping.
+"""Assay client for ZooKeeper; README.md explains the mapping.
 
 A deleted key is a znode that holds null. ZooKeeper can guard a write only by a znode's version,
 which would start again at 0 if the znode were removed.

@@ -1,5 +1,5 @@
 # The planted bugs: each one's description, followed by the edits that plant it in a copy of the
-# store's sources. mutate.cmake applies them; docs/internals/planted-bugs.md says how to add one.
+# store's sources. mutate.cmake applies them; docs/internals/simulator.md says how to add one.
 
 function(resend_forwarded_writes_when due)
   insert_after(raft/replica/replica.cc [[marks_.hit(ReplicaMark::kWriteForwarded);]]

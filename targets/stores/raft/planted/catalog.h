@@ -1,5 +1,5 @@
 // The planted bugs of bugs.cmake, and the switch that enables one. Only programs that are built
-// with the mutated store can link this (docs/internals/planted-bugs.md).
+// with the mutated store can link this (docs/internals/simulator.md).
 #pragma once
 
 #include <algorithm>

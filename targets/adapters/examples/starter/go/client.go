@@ -1,4 +1,4 @@
-// A client for Assay (docs/client-libraries.md). Adapt it to your store, and turn off retries in
+// A client for Assay (docs/clients.md). Adapt it to your store, and turn off retries in
 // the store's library.
 package main
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A client for Assay (docs/client-libraries.md). Adapt it to your store, and turn off retries in
+ * A client for Assay (docs/clients.md). Adapt it to your store, and turn off retries in
  * the store's library.
  */
 public final class Client implements Assay.Connection {
