@@ -119,7 +119,7 @@ std::string FigureId::name() const {
 }
 
 std::string FigureId::plain_name() const {
-  const std::string text(metric_info(metric).plain_name);
+  std::string text(metric_info(metric).plain_name);
   if (scope.empty()) return text;
   if (scope == kScopeReads || scope == kScopeWrites) return text + " of " + scope;
   if (scope == kScopeSaturated) return text + " at full load";
