@@ -105,7 +105,8 @@ Result<std::vector<MappingRule>> rules_of(std::string_view text, const std::stri
                                    kMappingBytesMax, text.size()));
   if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
   std::vector<MappingRule> rules;
-  const std::vector<std::string_view> lines = pieces(text, '\n');
+  const std::vector<std::string_view> lines =
+      pieces(text, text.find('\n') == std::string_view::npos ? '\r' : '\n');
   for (size_t line = 0; line < lines.size(); ++line) {
     const std::string_view content = lines[line].substr(0, lines[line].find(" #"));
     for (const std::string_view entry : pieces(content, ',')) {

@@ -30,6 +30,13 @@ TEST(Mapping, ReadsATableWhoseNamesAreAllUnknown) {
             "4 invoke cas 007 [1,2]; 4 ok cas 007 [1,2]");
 }
 
+TEST(Mapping, TakesEveryKindOfLineEnding) {
+  for (const char* ending : {"\n", "\r\n", "\r"})
+    EXPECT_EQ(mapped(fmt::format("# ours{0}f=what{0}key=row{0}", ending),
+                     "what,row,value,call,return\nput,a,1,1,2\n"),
+              mapped("", "f,key,value,call,return\nput,a,1,1,2\n"));
+}
+
 TEST(Mapping, LeadsIntoObjectsAndLists) {
   EXPECT_EQ(mapped("f=cmd.0,key=cmd.1,input=cmd.2,call=t.from,return=t.to,output=reply.body|text",
                    R"({"cmd":["put","a",1],"t":{"from":1,"to":2}})"
