@@ -234,8 +234,8 @@ TEST_F(CertifyTest, TheProbeKeepsFaultsThatNeedNoPrivileges) {
 TEST_F(CertifyTest, ThePlanMarksASequenceThatCannotRun) {
   const Ended plan = run(assay({"certify", "--plan", "--profile", profile(
       R"("cases": [{"name": "a", "nemesis": "pause", "sequences": "load-burst,cluster-restart"}])")}));
-  EXPECT_THAT(plan.out, HasSubstr("sequence load-burst\n")) << plan.err;
-  EXPECT_THAT(plan.out, HasSubstr("sequence cluster-restart (skipped: "));
+  EXPECT_THAT(plan.out, HasSubstr("scenario load-burst\n")) << plan.err;
+  EXPECT_THAT(plan.out, HasSubstr("scenario cluster-restart (skipped: "));
 }
 
 TEST_F(CertifyTest, FailFastStopsTheOtherRuns) {

@@ -11,6 +11,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <regex>
 #include <thread>
 
 #include "checkers/history/history_io.h"
@@ -626,7 +627,9 @@ TEST_F(RealRun, FailFastEndsTheLoadAtAProvenAnomalyAndTheVerdictIsThatOfTheCheck
   EXPECT_EQ(checked.code, 1) << checked.err;
   EXPECT_EQ(checked.json()["verdict"], ended.json()["verdict"]);
   EXPECT_EQ(checked.json()["reason"], ended.json()["reason"]);
-  EXPECT_EQ(checked.json()["witness"].to_json(), ended.json()["witness"].to_json());
+  // Only a history that was read from a file has line numbers.
+  EXPECT_EQ(std::regex_replace(checked.json()["witness"].to_json(), std::regex(R"("line":\d+,)"), ""),
+            ended.json()["witness"].to_json());
   EXPECT_NE(text_of_file(latest("spec.json")).find("\"fail_fast\": true"), std::string::npos);
 }
 

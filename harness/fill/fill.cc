@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/history/finding_kinds.h"
 #include "checkers/history/claims.h"
+#include "checkers/history/finding_kinds.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/leased_reads.h"
