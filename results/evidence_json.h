@@ -1,29 +1,30 @@
 // The file forms of evidence and obligations, as members of verdicts and certificates.
 #pragma once
 
-#include <vector>
-
+#include "checkers/history/json_fields.h"
 #include "results/assessment/assess.h"
 
 namespace assay {
 
-// The readers skip what they do not understand; files are checked against their schemas first.
-Value anomalies_to_value(const std::vector<Anomaly>& anomalies);
-std::vector<Anomaly> anomalies_from_value(const Value& value);
-Value excuse_to_value(const Excuse& excuse);
-std::vector<Excuse> excuses_from_value(const Value& value);
-Value tallies_to_value(const std::vector<FaultTally>& tallies);
-std::vector<FaultTally> tallies_from_value(const Value& value);
+// A word that is not understood must not pass for a good one.
+inline auto json_form(Status /*word*/) {
+  return word_form<Status>([](Status word) { return to_string(word); }, parse_status,
+                           Status::kFailed);
+}
+inline auto json_form(Guarantee /*word*/) {
+  return word_form<Guarantee>([](Guarantee word) { return info_of(word).id; }, parse_guarantee);
+}
+inline auto required_fault_form() {
+  return word_form<FaultEffect>(required_fault_name, parse_required_fault);
+}
 
+void fields(JsonFields& f, Anomaly& x);
+void fields(JsonFields& f, Excuse& x);
+void fields(JsonFields& f, FaultTally& x);
 // The members up to `purpose`. The rest are those of the record that holds the evidence.
-Value evidence_to_value(const RunEvidence& evidence);
-RunEvidence evidence_from_value(const Value& value);
-
-Value obligations_to_value(const Obligations& obligations);
-Obligations obligations_from_value(const Value& value);
-Value inventory_to_value(const Inventory& inventory);
-Inventory inventory_from_value(const Value& value);
-Value untestable_to_value(const UntestableFaults& untestable);
-UntestableFaults untestable_from_value(const Value& value);
+void fields(JsonFields& f, RunEvidence& x);
+void fields(JsonFields& f, Obligations& x);
+void fields(JsonFields& f, Inventory& x);
+void add_untestable_faults(JsonFields& f, UntestableFaults& x);
 
 }  // namespace assay

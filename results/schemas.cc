@@ -1,8 +1,10 @@
 // The schemas themselves. A change here that makes an older file invalid needs a new version.
 #include "results/schema.h"
 
+#include "checkers/history/json_text.h"
 #include "results/comparison.h"
 #include "results/spec/run_options.h"
+#include "results/stored_forms.h"
 
 namespace assay {
 namespace {
@@ -53,101 +55,6 @@ constexpr std::string_view kSpecTail = R"json(
         }}
       },
       "additionalProperties": false
-    }
-  }
-}
-)json";
-
-constexpr std::string_view kVerdict = R"json({
-  "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "verdict.json: the verdict tree",
-  "type": "object",
-  "required": ["format", "version"],
-  "properties": {"format": {"const": "assay-verdict"}, "version": {"const": 1}},
-  "$ref": "#/$defs/node",
-  "$defs": {
-    "node": {
-      "type": "object",
-      "required": ["path", "name", "word", "safety", "progress", "reason", "counts", "facts", "children"],
-      "properties": {
-        "path": {"title": "checker names below the root, joined by /", "type": "string"},
-        "name": {"type": "string"},
-        "word": {"title": "verdict", "enum": ["valid", "invalid", "unknown", "vacuous", "blocked"]},
-        "safety": {"enum": ["valid", "vacuous", "unknown", "invalid"]},
-        "progress": {"enum": ["not-due", "ok", "unknown", "blocked"]},
-        "reason": {"type": "string"},
-        "counts": {"type": "object", "additionalProperties": {"type": "integer"}},
-        "facts": {"type": "array", "items": {
-          "title": "[name, text]",
-          "type": "array", "minItems": 2, "maxItems": 2, "items": {"type": "string"}
-        }},
-        "witness": {
-          "type": "object",
-          "required": ["operations", "text"],
-          "properties": {
-            "operations": {
-              "title": "zero-based positions of client operations, in invocation order",
-              "type": "array", "items": {"type": "integer", "minimum": 0}
-            },
-            "text": {"type": "array", "items": {"type": "string"}},
-            "indexes": {
-              "title": "per operation: index of its invocation and of its completion (-1: none) in history.jsonl",
-              "type": "array", "items": {
-                "type": "array", "minItems": 2, "maxItems": 2, "items": {"type": "integer"}
-              }
-            },
-            "cycle": {
-              "title": "dependencies between transactions, numbered as in witness.operations",
-              "type": "array", "items": {
-                "type": "object", "required": ["from", "to", "label"], "additionalProperties": false,
-                "properties": {
-                  "from": {"type": "integer", "minimum": 0},
-                  "to": {"type": "integer", "minimum": 0},
-                  "label": {"type": "string"}
-                }
-              }
-            },
-            "last_order": {
-              "title": "the last steps of a linearization of the longest linearizable prefix",
-              "type": "object",
-              "required": ["before", "start", "steps"],
-              "properties": {
-                "of": {"title": "the operations covered, if not all operations on the key", "type": "string"},
-                "before": {"title": "number of earlier steps omitted", "type": "integer", "minimum": 0},
-                "start": {"title": "state before the first listed step", "type": "string"},
-                "steps": {"type": "array", "items": {
-                  "title": "[operation, resulting state]; operations are numbered as in witness.operations",
-                  "type": "array", "minItems": 2, "maxItems": 2
-                }},
-                "breaks": {
-                  "title": "the first operation that cannot be linearized, numbered as in witness.operations",
-                  "type": "integer", "minimum": 0
-                }
-              },
-              "additionalProperties": false
-            }
-          },
-          "additionalProperties": false
-        },
-        "anomalies": {"title": "where and when each violation showed; times are in ns", "type": "array", "items": {
-          "type": "object",
-          "properties": {"variant": {"type": "string"}, "begin": {"type": "integer"}, "end": {"type": "integer"},
-                         "keys": {"type": "array", "items": {"type": "string"}},
-                         "nodes": {"type": "array", "items": {"type": "string"}},
-                         "in_list": {"type": "boolean"}}
-        }},
-        "exercised": {"title": "the items of a certificate's test plan that the run tested", "type": "array", "items": {"type": "string"}},
-        "faults": {"title": "what the faults of each kind did", "type": "array", "items": {
-          "type": "object", "required": ["kind", "effect", "took_effect", "healed"]
-        }},
-        "excuses": {"title": "observations that a cause outside the store explains", "type": "array", "items": {
-          "type": "object", "required": ["cause", "observation", "evidence"]
-        }},
-        "unchecked": {"title": "recorded facts that no check covered", "type": "array", "items": {
-          "type": "object", "required": ["kind", "count", "text"]
-        }},
-        "children": {"type": "array", "items": {"$ref": "#/$defs/node"}}
-      }
     }
   }
 }
@@ -427,158 +334,6 @@ constexpr std::string_view kResult = R"json({
 }
 )json";
 
-constexpr std::string_view kCertificate = R"json({
-  "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "certificate.json: the verdict of a test suite for each guarantee",
-  "type": "object",
-  "required": ["format", "version", "word", "sentence", "target", "profile", "contract", "seed", "clauses", "cells"],
-  "properties": {
-    "format": {"const": "assay-certificate"},
-    "version": {"const": 1},
-    "word": {"anyOf": [{"$ref": "#/$defs/word"}, {"const": "failed"}]},
-    "verdict": {"title": "the same as word", "type": "string"},
-    "new_failures": {"title": "as the report groups them; the first fingerprint shows in run_folder", "type": "array", "items": {
-      "type": "object", "required": ["title", "fingerprints", "run_folder"],
-      "properties": {"title": {"type": "string"}, "fingerprints": {"type": "array", "items": {"type": "string"}}, "run_folder": {"type": "string"}}
-    }},
-    "rules": {"enum": [1, 2, 3, 4, 5, 6], "title": "2: the verdict is never better than the worst test case; 3: it follows from obligations and evidence; 4: its runs end with the final audit; 5: it has an inventory; 6: unchecked facts and undetected planted errors are no evidence"},
-    "reservations": {"title": "what `assay verify --strict` refuses", "$ref": "#/$defs/texts"},
-    "unmatched_names": {"title": "warnings about the description, the profile and the known failures", "$ref": "#/$defs/texts"},
-    "inventory": {"title": "all that there is to test", "type": "object", "required": ["binding", "items"], "properties": {
-      "binding": {"title": "a declared item that is not reached makes the certificate vacuous", "type": "boolean"},
-      "items": {"type": "array", "items": {"type": "object", "required": ["id", "status"], "properties": {
-        "id": {"title": "its kind and its name", "type": "string"},
-        "status": {"enum": ["tested", "not reached", "impossible", "excluded"]},
-        "declared": {"type": "boolean"}, "asked": {"title": "a test case or a guarantee had to do without it", "type": "boolean"},
-        "reason": {"type": "string"}, "needs": {"title": "what the description would have to declare", "type": "string"}
-      }}}
-    }},
-    "obligations": {"title": "per guarantee: why it is not claimed, or the checks and faults that it requires", "type": "object"},
-    "untestable_faults": {"type": "array", "items": {"type": "object", "required": ["fault", "accepted"]}},
-    "excuses": {"title": "all observations that were set aside, with their causes", "type": "array",
-                "items": {"type": "object", "required": ["cell", "cause"]}},
-    "warnings": {"title": "failures under faults beyond the store's claims", "type": "array",
-                 "items": {"type": "object", "required": ["cell", "fingerprint", "witness"]}},
-    "pages": {"title": "the hash of each page", "type": "object", "additionalProperties": {"type": "string"}},
-    "digest": {"title": "the hash of all other fields; it reveals edits, but is no signature", "type": "string"},
-    "sentence": {"type": "string"},
-    "target": {"type": "string"},
-    "profile": {"type": "string"},
-    "contract": {"enum": ["strong", "weak"]},
-    "backend": {"enum": ["process", "sim"]},
-    "assay": {"type": "string"},
-    "started": {"type": "string"},
-    "host": {"type": "string"},
-    "shard": {"type": "string"},
-    "store_version": {"type": "string"},
-    "default_settings": {"type": "object", "additionalProperties": {"type": "string"}},
-    "label": {"title": "of the build, as given with --label", "type": "string"},
-    "apart_from_known": {"title": "the verdict that decided the exit code", "type": "string"},
-    "nights": {"title": "with --state, by space: the items that all nights have covered, and those new in this one", "type": "object",
-               "additionalProperties": {"type": "object", "required": ["covered", "new"],
-                                        "properties": {"covered": {"type": "integer", "minimum": 0}, "new": {"$ref": "#/$defs/texts"}}}},
-    "honest": {"title": "confidence bound", "type": "string"},
-    "seed": {"type": "integer"},
-    "settings": {"type": "object", "additionalProperties": {"type": "string"}},
-    "binaries": {"type": "array", "items": {
-      "type": "object", "required": ["name", "hash"],
-      "properties": {"name": {"type": "string"}, "hash": {"type": "string"}},
-      "additionalProperties": false
-    }},
-    "requirements": {"type": "array", "items": {"type": "object", "required": ["require", "met", "value", "bound"]}},
-    "exclusions": {"$ref": "#/$defs/texts"},
-    "failures": {"type": "array", "items": {"type": "object", "required": ["fingerprint", "status", "runs"]}},
-    "untested_claims": {"$ref": "#/$defs/texts"},
-    "coverage": {"type": "object", "additionalProperties": {"type": "integer"}},
-    "code_coverage": {"title": "per package of the store, its functions and how many were reached", "type": "object",
-                      "additionalProperties": {"type": "object", "additionalProperties": {"type": "integer", "minimum": 0}}},
-    "spaces": {"title": "per enumerated space, how often each known item was covered", "type": "object",
-               "additionalProperties": {"type": "object", "additionalProperties": {"type": "integer", "minimum": 0, "maximum": 1000000000000}}},
-    "planned": {"title": "the test cases of the first round", "type": "array", "items": {
-      "type": "object", "required": ["id", "target"],
-      "properties": {"id": {"type": "string"}, "target": {"type": "string"}, "canary_of": {"type": "string"},
-                     "beyond_claims": {"type": "boolean"}, "settings": {"type": "object", "additionalProperties": {"type": "string"}},
-                     "for": {"$ref": "#/$defs/texts"}}
-    }},
-    "stop": {"title": "what ended the suite before its profile did", "type": "object", "required": ["cause"], "properties": {
-      "cause": {"enum": ["none", "max-time", "fail-fast", "signal", "full-disk", "lost-host", "no-start"]},
-      "after_ms": {"type": "integer", "minimum": 0, "maximum": 9223372036854},
-      "planned_ms": {"type": "integer", "minimum": 0, "maximum": 9223372036854}
-    }},
-    "budget": {"type": "object", "required": ["time_ms", "left_out"], "properties": {
-      "time_ms": {"type": "integer", "minimum": 0, "maximum": 9223372036854},
-      "left_out": {"$ref": "#/$defs/texts"},
-      "needed_ms": {"title": "an estimate, if the time was too short", "type": "integer", "minimum": 0, "maximum": 9223372036854}
-    }},
-    "unmapped_roles": {"$ref": "#/$defs/texts"},
-    "not_exercised": {"$ref": "#/$defs/texts"},
-    "clauses": {"type": "array", "items": {
-      "type": "object", "required": ["id", "title", "passage", "word", "cells", "operations"],
-      "properties": {"id": {"type": "string"}, "word": {"anyOf": [{"$ref": "#/$defs/word"}, {"enum": ["not claimed", "not tested"]}]},
-                     "checks": {"$ref": "#/$defs/texts"}}
-    }},
-    "cells": {"title": "test cases", "type": "array", "items": {
-      "type": "object", "required": ["id", "key", "target", "workload", "faults", "word", "run_folder", "history_hash"],
-      "properties": {"id": {"type": "string"},
-                     "word": {"anyOf": [{"$ref": "#/$defs/word"}, {"enum": ["failed", "not played"]}]}}
-    }}
-  },
-  "additionalProperties": false,
-  "$defs": {
-    "word": {"title": "verdict", "enum": ["valid", "invalid", "unknown", "vacuous", "blocked"]},
-    "texts": {"type": "array", "items": {"type": "string"}}
-  }
-}
-)json";
-
-constexpr std::string_view kCertificateCell = R"json({
-  "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "a line of cells.jsonl: one finished attempt at a test case",
-  "type": "object",
-  "required": ["id", "key", "word"],
-  "properties": {
-    "id": {"type": "string"},
-    "key": {"type": "string"},
-    "target": {"type": "string"},
-    "workload": {"type": "string"},
-    "faults": {"type": "string"},
-    "canary_of": {"title": "for a negative control: the guarantee that it must violate", "type": "string"},
-    "token_kind": {"type": "string"},
-    "word": {"title": "verdict", "enum": ["valid", "invalid", "unknown", "vacuous", "blocked", "failed", "not played"]},
-    "reason": {"type": "string"},
-    "witness": {"type": "string"},
-    "run_folder": {"type": "string"},
-    "history_hash": {"type": "string"},
-    "rerun": {"type": "string"},
-    "seed": {"type": "integer"},
-    "operations": {"type": "object", "additionalProperties": {"type": "integer"}},
-    "bit": {"title": "faults that took effect, per kind", "type": "object", "additionalProperties": {"type": "integer"}},
-    "healed": {"type": "object", "additionalProperties": {"type": "integer"}},
-    "coverage": {"type": "object", "additionalProperties": {"type": "integer"}},
-    "spaces": {"title": "per enumerated space, how often each known item was covered", "type": "object",
-               "additionalProperties": {"type": "object", "additionalProperties": {"type": "integer", "minimum": 0, "maximum": 1000000000000}}},
-    "ext4_repeat_of": {"title": "the test case whose failure this run tries to show on ext4", "type": "string"},
-    "planted": {"title": "by kind, whether an error that was planted in its history was detected", "type": "object", "additionalProperties": {"type": "boolean"}},
-    "extent": {"title": "how old and full the cluster became: age_ms, keys, fill_bytes, disk_bytes, restores", "type": "object", "additionalProperties": {"type": "integer"}},
-        "growth": {"title": "resources of nodes that kept growing", "type": "array", "items": {"type": "string"}},
-    "nodes": {"type": "integer"},
-    "elapsed_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000000},
-    "took_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000000},
-    "cpu_ms": {"title": "of the run's processes on the control node", "type": "integer", "minimum": 0, "maximum": 1000000000000},
-    "fingerprints": {"type": "array", "items": {"type": "string"}},
-    "fully_checked": {"type": "boolean"},
-    "evidence": {"title": "what the assessment takes from this run", "type": "object", "required": ["completion"]},
-    "requirements": {"type": "array", "items": {"type": "object", "required": ["require", "met", "value", "bound"]}},
-    "rechecked": {"type": "boolean"},
-    "lost_host": {"type": "string"},
-    "clauses": {"type": "object", "additionalProperties": {
-      "type": "array", "items": {"type": "string"}, "minItems": 3, "maxItems": 3
-    }}
-  },
-  "additionalProperties": false
-}
-)json";
-
 constexpr std::string_view kKnownFailures = R"json({
   "$schema": "https://json-schema.org/draft/2020-12/schema",
   "title": "Known failures",
@@ -667,19 +422,28 @@ constexpr std::string_view kRequest = R"json({
 }
 )json";
 
+std::string schema_document(const char* title, const Value& schema) {
+  return pretty_json(with_first_field(with_first_field(schema, "title", title), "$schema",
+                                      "https://json-schema.org/draft/2020-12/schema"));
+}
+
 }  // namespace
 
 const std::vector<Schema>& all_schemas() {
+  static const std::string verdict = schema_document("verdict.json: the verdict tree", verdict_schema());
+  static const std::string certificate =
+      schema_document("certificate.json: the verdict of a test suite for each guarantee", certificate_schema());
+  static const std::string cell = schema_document("a line of cells.jsonl: one finished attempt at a test case", cell_schema());
   static const std::string spec = std::string(kSpecHead).append(run_option_schemas()).append(kSpecTail);
   static const std::vector<Schema> schemas = {
       {"spec", "spec.json: test specification and run metadata", spec},
-      {"verdict", "verdict.json: the verdict tree", kVerdict},
+      {"verdict", "verdict.json: the verdict tree", verdict},
       {"proof", "a line of `assay check --proof` output", kProof},
       {"index", "a line of index.jsonl: one finished run", kIndex},
       {"history-header", "the first line of history.jsonl", kHistoryHeader},
       {"history-line", "a line of history.jsonl after the header", kHistoryLine},
-      {"certificate", "certificate.json: what `assay certify` found, for each guarantee", kCertificate},
-      {"certificate-cell", "a line of cells.jsonl: one attempt at a test case", kCertificateCell},
+      {"certificate", "certificate.json: what `assay certify` found, for each guarantee", certificate},
+      {"certificate-cell", "a line of cells.jsonl: one attempt at a test case", cell},
       {"certify", "certify.json: the options of a certification", kRequest},
       {"comparison", "comparison.json: targets side by side", comparison_schema()},
       {"result", "what --json prints for one run or check", kResult},

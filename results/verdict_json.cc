@@ -1,30 +1,79 @@
 #include "results/verdict_json.h"
 
-#include <algorithm>
-#include <array>
 #include <set>
 
 #include "checkers/history/json_text.h"
 #include "results/assessment/released.h"
-#include "results/evidence_json.h"
-#include "results/json_lists.h"
 #include "results/schema.h"
+#include "results/stored_forms.h"
 
 namespace assay {
+namespace verdict_form {
 namespace {
 
-constexpr std::array kSafeties = {Safety::kValid, Safety::kVacuous, Safety::kUnknown,
-                                  Safety::kInvalid};
-constexpr std::array kProgresses = {Progress::kNotDue, Progress::kOk, Progress::kUnknown,
-                                    Progress::kBlocked};
+using enum FieldPresence;
 
-template <typename T, size_t N>
-T named(const std::array<T, N>& all, std::string_view word) {
-  const auto found =
-      std::find_if(all.begin(), all.end(), [&](T value) { return to_string(value) == word; });
-  ASSAY_CHECK(found != all.end(), "the schema accepted the unknown verdict %.*s",
-              static_cast<int>(word.size()), word.data());
-  return *found;
+// In the order of the enumerators.
+constexpr std::string_view kSafeties[] = {"valid", "vacuous", "unknown", "invalid"};
+constexpr std::string_view kProgresses[] = {"not-due", "ok", "unknown", "blocked"};
+
+// [first, second], of two members.
+template <class T, class First, class Second>
+struct PairForm {
+  First T::*first;
+  Second T::*second;
+
+  Value write(const T& pair) const { return Value::pair(PlainForm().write(pair.*first), PlainForm().write(pair.*second)); }
+  bool read(const Value& stored, T& pair) const {
+    return stored.is_array() && stored.as_array().size() == 2 && PlainForm().read(stored.as_array()[0], pair.*first) &&
+           PlainForm().read(stored.as_array()[1], pair.*second);
+  }
+  Value schema(const T& pair) const {
+    const Value any = parsed_schema(R"({"type": "array", "minItems": 2, "maxItems": 2})");
+    return std::is_same_v<First, Second> ? with_first_field(any, "items", PlainForm().schema(pair.*first)) : any;
+  }
+};
+
+template <class T, class First, class Second>
+auto list_of_pairs(First T::*first, Second T::*second) {
+  return ListForm{PairForm<T, First, Second>{first, second}};
+}
+
+const auto kCount = described_as(R"({"type": "integer", "minimum": 0})");
+
+void order_fields(JsonFields& f, LastOrder& x) {
+  f.allow_no_others();
+  f(kRequired, "before", x.before, "number of earlier steps omitted", kCount);
+  f(kRequired, "start", x.start, "state before the first listed step");
+  f(kRequired, "steps", x.steps, "[operation, resulting state]", list_of_pairs(&OrderStep::operation, &OrderStep::state));
+  f(kSparse, "breaks", x.breaks, "the first operation that cannot be linearized", kCount);
+  f(kSparse, "of", x.of, "the operations covered, if not all operations on the key");
+}
+
+void dependency_fields(JsonFields& f, Dependency& x) {
+  f.allow_no_others();
+  f(kRequired, "from", x.from, "", kCount);
+  f(kRequired, "to", x.to, "", kCount);
+  f(kRequired, "label", x.label);
+}
+
+void witness_fields(JsonFields& f, Witness& x, const History* history) {
+  using Indexes = std::pair<int64_t, int64_t>;
+  const auto indexes = [&] {
+    std::vector<Indexes> all;
+    for (const size_t id : x.operations)
+      if (id < history->size()) all.emplace_back((*history)[id].invoke_index(), (*history)[id].return_index());
+    return all;
+  };
+  f.allow_no_others();
+  f(kRequired, "operations", x.operations, "zero-based positions of client operations, in invocation order, as everywhere in a witness",
+    ListForm{kCount});
+  f(kRequired, "text", x.lines);
+  if (f.wants(history != nullptr))
+    f.derived(kAlways, "indexes", indexes, "per operation: index of its invocation and of its completion (-1: none) in history.jsonl",
+              list_of_pairs(&Indexes::first, &Indexes::second));
+  f(kSparse, "last_order", x.order, "the last steps of a linearization of the longest linearizable prefix", OptionalForm{RecordForm{order_fields}});
+  f(kSparse, "cycle", x.cycle, "dependencies between transactions", ListForm{RecordForm{dependency_fields}});
 }
 
 Value counts_value(const Verdict& verdict) {
@@ -40,145 +89,55 @@ Value counts_value(const Verdict& verdict) {
   return Value::object(std::move(members));
 }
 
-Value texts_value(const std::vector<std::string>& lines) {
-  return Value::array({lines.begin(), lines.end()});
-}
-
-Value facts_value(const Verdict& verdict) {
-  Value::Array facts;
-  for (const auto& [name, text] : verdict.facts) facts.push_back(Value::pair(name, text));
-  return Value::array(std::move(facts));
-}
-
-Value order_value(const LastOrder& order) {
-  Value::Array steps;
-  for (const OrderStep& step : order.steps) {
-    steps.push_back(Value::pair(static_cast<int64_t>(step.operation), step.state));
-  }
-  Value::Object members = {{Symbol("before"), static_cast<int64_t>(order.before)},
-                           {Symbol("start"), order.start},
-                           {Symbol("steps"), Value::array(std::move(steps))}};
-  if (order.breaks) members.emplace_back(Symbol("breaks"), static_cast<int64_t>(*order.breaks));
-  if (!order.of.empty()) members.emplace_back(Symbol("of"), order.of);
-  return Value::object(std::move(members));
-}
-
-Value witness_value(const Witness& witness, const History* history) {
-  Value::Array operations;
-  Value::Array indexes;
-  for (size_t id : witness.operations) {
-    operations.emplace_back(static_cast<int64_t>(id));
-    if (history == nullptr || id >= history->size()) continue;
-    const Operation operation = (*history)[id];
-    indexes.push_back(Value::pair(operation.invoke_index(), operation.return_index()));
-  }
-  Value::Object members = {{Symbol("operations"), Value::array(std::move(operations))},
-                           {Symbol("text"), texts_value(witness.lines)}};
-  if (history != nullptr) {
-    members.emplace_back(Symbol("indexes"), Value::array(std::move(indexes)));
-  }
-  if (witness.order) members.emplace_back(Symbol("last_order"), order_value(*witness.order));
-  Value::Array cycle;
-  for (const auto& [from, to, label] : witness.cycle)
-    cycle.push_back(Value::object({{Symbol("from"), static_cast<int64_t>(from)},
-                                   {Symbol("to"), static_cast<int64_t>(to)},
-                                   {Symbol("label"), label}}));
-  if (!cycle.empty()) members.emplace_back(Symbol("cycle"), Value::array(std::move(cycle)));
-  return Value::object(std::move(members));
-}
-
-Value tree_value(const Verdict& verdict, const std::string& path, const History* history,
-                 Value::Object members) {
-  const auto put = [&](const char* name, Value value) {
-    members.emplace_back(Symbol(name), std::move(value));
+// Paths are as Verdict::find takes them: from the root's children on.
+void node_fields(JsonFields& f, Verdict& x, const std::string& path, const History* history) {
+  using Fact = std::pair<std::string, std::string>;
+  const auto take_counts = [&](const Value& counts) {  // of the schema's form
+    for (const auto& [name, count] : counts.as_object()) x.counts.emplace_back(name.text(), count.as_int());
   };
-  put("path", path);
-  put("name", verdict.name);
-  put("word", to_string(verdict.word()));
-  put("safety", to_string(verdict.safety));
-  put("progress", to_string(verdict.progress));
-  put("reason", verdict.reason);
-  put("counts", counts_value(verdict));
-  put("facts", facts_value(verdict));
-  if (verdict.witness) put("witness", witness_value(*verdict.witness, history));
-  if (!verdict.anomalies.empty()) put("anomalies", anomalies_to_value(verdict.anomalies));
-  if (!verdict.faults.empty()) put("faults", tallies_to_value(verdict.faults));
-  if (!verdict.exercised.empty()) put("exercised", list_to_value(verdict.exercised));
-  if (!verdict.excuses.empty()) put("excuses", list_to_value(verdict.excuses, excuse_to_value));
-  if (!verdict.unchecked.empty()) put("unchecked", list_to_value(verdict.unchecked, unchecked_to_value));
-  Value::Array children;
-  for (const Verdict& child : verdict.children) {
-    // Paths are as Verdict::find takes them: from the root's children on.
-    const std::string child_path = path == "" ? child.name : path + "/" + child.name;
-    children.push_back(tree_value(child, child_path, history, {}));
-  }
-  put("children", Value::array(std::move(children)));
-  return Value::object(std::move(members));
+  const RecordForm witness{[&](JsonFields& of, Witness& one) { witness_fields(of, one, history); }};
+  const RecordForm child{[&](JsonFields& of, Verdict& one) {
+    node_fields(of, one, path.empty() ? one.name : path + "/" + one.name, history);
+  }};
+  f.derived(kRequired, "path", [&] { return path; }, "checker names below the root, joined by /");
+  f(kRequired, "name", x.name);
+  f.derived(kRequired, "word", [&] { return to_string(x.word()); }, "verdict",
+            described_as(R"({"enum": ["valid", "invalid", "unknown", "vacuous", "blocked"]})"));
+  f(kRequired, "safety", x.safety, "",
+    described_as(named_form<Safety>(kSafeties), R"({"enum": ["valid", "vacuous", "unknown", "invalid"]})"));
+  f(kRequired, "progress", x.progress, "",
+    described_as(named_form<Progress>(kProgresses), R"({"enum": ["not-due", "ok", "unknown", "blocked"]})"));
+  f(kRequired, "reason", x.reason);
+  f.through(kRequired, "counts", [&] { return counts_value(x); }, take_counts, "",
+            described_as(R"({"type": "object", "additionalProperties": {"type": "integer"}})"));
+  f(kRequired, "facts", x.facts, "[name, text]", list_of_pairs(&Fact::first, &Fact::second));
+  f(kSparse, "witness", x.witness, "", OptionalForm{witness});
+  f(kSparse, "anomalies", x.anomalies, "where and when each violation showed");
+  f(kSparse, "faults", x.faults, "what the faults of each kind did");
+  f(kSparse, "exercised", x.exercised, "the items of a certificate's test plan that the run tested");
+  f(kSparse, "excuses", x.excuses, "observations that a cause outside the store explains");
+  f(kSparse, "unchecked", x.unchecked, "recorded facts that no check covered");
+  f(kRequired, "children", x.children, "", ListForm{described_as(child, R"({"$ref": "#/$defs/node"})")});
 }
 
-std::vector<std::string> texts(const Value& array) {
-  std::vector<std::string> lines;
-  for (const Value& line : array.as_array()) lines.emplace_back(line.as_text());
-  return lines;
-}
-
-LastOrder order_from(const Value& value) {
-  LastOrder order;
-  order.before = static_cast<size_t>(value["before"].as_int());
-  order.start = value["start"].as_text();
-  for (const Value& step : value["steps"].as_array()) {
-    order.steps.push_back({static_cast<size_t>(step.as_array()[0].as_int()),
-                           std::string(step.as_array()[1].as_text())});
-  }
-  if (!value["breaks"].is_null()) order.breaks = static_cast<size_t>(value["breaks"].as_int());
-  if (!value["of"].is_null()) order.of = value["of"].as_text();
-  return order;
-}
-
-Witness witness_from(const Value& value) {
-  Witness witness;
-  for (const Value& id : value["operations"].as_array()) {
-    witness.operations.push_back(static_cast<size_t>(id.as_int()));
-  }
-  witness.lines = texts(value["text"]);
-  if (!value["last_order"].is_null()) witness.order = order_from(value["last_order"]);
-  if (value["cycle"].is_null()) return witness;
-  for (const Value& edge : value["cycle"].as_array()) {
-    witness.cycle.push_back({static_cast<size_t>(edge["from"].as_int()), static_cast<size_t>(edge["to"].as_int()),
-                             std::string(edge["label"].as_text())});
-  }
-  return witness;
-}
-
-Verdict tree_from(const Value& value) {  // of the schema's form
-  Verdict verdict;
-  verdict.name = value["name"].as_text();
-  verdict.safety = named(kSafeties, value["safety"].as_text());
-  verdict.progress = named(kProgresses, value["progress"].as_text());
-  verdict.reason = value["reason"].as_text();
-  for (const auto& [name, count] : value["counts"].as_object()) {
-    verdict.counts.emplace_back(name.text(), count.as_int());
-  }
-  for (const Value& fact : value["facts"].as_array()) {
-    verdict.facts.emplace_back(fact.as_array()[0].as_text(), fact.as_array()[1].as_text());
-  }
-  if (!value["witness"].is_null()) verdict.witness = witness_from(value["witness"]);
-  verdict.anomalies = anomalies_from_value(value["anomalies"]);
-  verdict.faults = tallies_from_value(value["faults"]);
-  verdict.exercised = texts_in(value["exercised"]);
-  verdict.excuses = excuses_from_value(value["excuses"]);
-  for (const Value& item : items_in(value["unchecked"])) verdict.unchecked.push_back(unchecked_from_value(item));
-  for (const Value& child : value["children"].as_array()) {
-    verdict.children.push_back(tree_from(child));
-  }
-  return verdict;
+auto tree(const History* history) {
+  return RecordForm{[history](JsonFields& f, Verdict& x) { node_fields(f, x, "", history); }};
 }
 
 }  // namespace
+}  // namespace verdict_form
+
+Value verdict_schema() {
+  const Value root = parsed_schema(R"({"type": "object", "required": ["format", "version"],
+      "properties": {"format": {"const": "assay-verdict"}, "version": {"const": 1}}, "$ref": "#/$defs/node"})");
+  Value::Object members = root.as_object();
+  members.emplace_back(Symbol("$defs"), Value::object({{Symbol("node"), verdict_form::tree(nullptr).schema(Verdict())}}));
+  return Value::object(std::move(members));
+}
 
 std::string verdict_to_json(const Verdict& verdict, const History* history) {
-  return pretty_json(tree_value(verdict, "", history,
-                                {{Symbol("format"), "assay-verdict"}, {Symbol("version"), 1}}));
+  const Value tree = with_first_field(verdict_form::tree(history).write(verdict), "version", 1);
+  return pretty_json(with_first_field(tree, "format", "assay-verdict"));
 }
 
 Result<Verdict> verdict_from_json(std::string_view text, const std::string& name) {
@@ -186,7 +145,8 @@ Result<Verdict> verdict_from_json(std::string_view text, const std::string& name
   if (!value) return value.error();
   if (Result<void> valid = validate_form(*value, "verdict", text, name); !valid)
     return valid.error();
-  Verdict verdict = tree_from(*value);
+  Verdict verdict;
+  verdict_form::tree(nullptr).read(*value, verdict);
   upgrade_released_verdict(verdict);
   return verdict;
 }

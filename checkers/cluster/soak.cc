@@ -5,6 +5,7 @@
 #include "checkers/fact_table.h"
 #include "checkers/facts.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/json_fields.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
@@ -15,26 +16,29 @@ namespace {
 
 constexpr size_t kUsageColumns = 3 + kResourceCount;
 
-Value usage_row(const UsageSample& sample) {
-  Value::Array row{sample.node, to_ms(sample.age), sample.pid};
-  row.insert(row.end(), sample.amounts.begin(), sample.amounts.end());
-  return Value::array(std::move(row));
-}
-
 // Sums and differences of such numbers cannot overflow, also as times.
-int64_t soak_number(const Value& value) {
-  return value.is_int() ? std::clamp<int64_t>(value.as_int(), -1, int64_t{1} << 41) : 0;
-}
+constexpr RangeForm kSoakNumber{-1, int64_t{1} << 41};
+constexpr RangeForm kSoakTime{kSoakNumber.min, kSoakNumber.max, milliseconds(1)};
 
-void read_usage_row(const Value& row, std::vector<UsageSample>& samples) {
-  if (!row.is_array() || row.as_array().size() < kUsageColumns || !row.as_array()[0].is_string())
-    return;
-  const Value::Array& columns = row.as_array();
-  samples.push_back(
-      {columns[0].as_symbol(), milliseconds(soak_number(columns[1])), soak_number(columns[2])});
-  std::transform(columns.begin() + 3, columns.begin() + kUsageColumns,
-                 samples.back().amounts.begin(), soak_number);
-}
+// A row of numbers, because a header has thousands.
+struct UsageRowForm {
+  static Value write(const UsageSample& sample) {
+    Value::Array row{sample.node, to_ms(sample.age), sample.pid};
+    row.insert(row.end(), sample.amounts.begin(), sample.amounts.end());
+    return Value::array(std::move(row));
+  }
+  static bool read(const Value& row, UsageSample& sample) {
+    if (!row.is_array() || row.as_array().size() < kUsageColumns) return false;
+    const Value::Array& columns = row.as_array();
+    kSoakTime.read(columns[1], sample.age);
+    kSoakNumber.read(columns[2], sample.pid);
+    for (size_t i = 0; i < kResourceCount; ++i) kSoakNumber.read(columns[3 + i], sample.amounts[i]);
+    return PlainForm().read(columns[0], sample.node);
+  }
+  static Value schema(const UsageSample& /*sample*/) {
+    return parsed_schema(R"({"type": "array"})");
+  }
+};
 
 void add_earlier_findings(const SoakRecord& soak, Verdict& verdict) {
   for (const EarlierFinding& finding : soak.findings) {
@@ -122,57 +126,36 @@ class SoakChecker final : public Checker {
 
 }  // namespace
 
-Value to_value(const SoakRecord& record) {
-  Value::Object faults;
-  for (const auto& [kind, count] : record.faults) faults.emplace_back(Symbol(kind), count);
-  Value::Array unchecked(record.unchecked.size()), usage(record.usage.size());
-  std::ranges::transform(record.unchecked, unchecked.begin(), unchecked_to_value);
-  std::ranges::transform(record.usage, usage.begin(), usage_row);
-  Value::Array findings;
-  for (const EarlierFinding& finding : record.findings)
-    findings.push_back(Value::object({{Symbol("check"), finding.check},
-                                      {Symbol("variant"), finding.variant},
-                                      {Symbol("text"), finding.text},
-                                      {Symbol("blocked"), finding.is_blocked}}));
-  return Value::object({{Symbol("segment"), record.segment},
-                        {Symbol("last"), record.is_last},
-                        {Symbol("age_ms"), to_ms(record.age)},
-                        {Symbol("steady_since_ms"), to_ms(record.steady_since)},
-                        {Symbol("valid"), record.valid},
-                        {Symbol("operations"), record.operations},
-                        {Symbol("faults"), Value::object(std::move(faults))},
-                        {Symbol("unchecked"), Value::array(std::move(unchecked))},
-                        {Symbol("usage"), Value::array(std::move(usage))},
-                        {Symbol("findings"), Value::array(std::move(findings))},
-                        {Symbol("requirements"), record.requirements},
-                        {Symbol("born_ms"), to_ms(record.born)}});
+static void fields(JsonFields& f, EarlierFinding& x) {
+  using enum FieldPresence;
+  f(kAlways, "check", x.check);
+  f(kAlways, "variant", x.variant);
+  f(kAlways, "text", x.text);
+  f(kAlways, "blocked", x.is_blocked);
 }
+
+static void fields(JsonFields& f, SoakRecord& x) {
+  using enum FieldPresence;
+  f(kAlways, "segment", x.segment, "", kSoakNumber);
+  f(kAlways, "last", x.is_last);
+  f(kAlways, "age_ms", x.age, "", kSoakTime);
+  f(kAlways, "steady_since_ms", x.steady_since, "", kSoakTime);
+  f(kAlways, "valid", x.valid, "", kSoakNumber);
+  f(kAlways, "operations", x.operations, "", kSoakNumber);
+  f(kAlways, "faults", x.faults, "", MapForm{kSoakNumber});
+  f(kAlways, "unchecked", x.unchecked);
+  f(kAlways, "usage", x.usage, "", ListForm{UsageRowForm()});
+  f(kAlways, "findings", x.findings);
+  f(kAlways, "requirements", x.requirements);
+  f(kAlways, "born_ms", x.born, "", kSoakTime);
+}
+
+Value to_value(const SoakRecord& record) { return PlainForm().write(record); }
 
 std::optional<SoakRecord> soak_record(const HistoryHeader& header) {
   const Value& value = header.raw[kSoakMember];
   if (!value.is_object() || !has_evidence_rules(header)) return std::nullopt;
-  SoakRecord record{soak_number(value["segment"]),
-                    value.bool_or("last", false),
-                    milliseconds(soak_number(value["age_ms"])),
-                    milliseconds(soak_number(value["steady_since_ms"])),
-                    soak_number(value["valid"]),
-                    soak_number(value["operations"])};
-  if (value["faults"].is_object())
-    for (const auto& [kind, count] : value["faults"].as_object())
-      record.faults.emplace(kind.text(), soak_number(count));
-  if (value["unchecked"].is_array())
-    for (const Value& facts : value["unchecked"].as_array())
-      record.unchecked.push_back(unchecked_from_value(facts));
-  if (value["usage"].is_array())
-    for (const Value& row : value["usage"].as_array()) read_usage_row(row, record.usage);
-  if (value["findings"].is_array())
-    for (const Value& one : value["findings"].as_array())
-      record.findings.push_back(
-          {std::string(one.text_or("check", "")), std::string(one.text_or("variant", "")),
-           std::string(one.text_or("text", "")), one.bool_or("blocked", false)});
-  record.requirements = value["requirements"];
-  record.born = milliseconds(soak_number(value["born_ms"]));
-  return record;
+  return read_json_as<SoakRecord>(value);
 }
 
 const Checker& soak_checker() {

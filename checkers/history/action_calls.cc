@@ -1,6 +1,6 @@
 #include "checkers/history/action_calls.h"
 
-#include <algorithm>
+#include "checkers/history/json_fields.h"
 
 namespace assay {
 namespace {
@@ -11,28 +11,24 @@ constexpr std::string_view kActionOutcomes[] = {"done", "failed", "timed-out", "
 
 }  // namespace
 
-Value action_call_to_value(const ActionCall& call) {
-  return Value::object({{Symbol("kind"), call.kind},
-                        {Symbol("node"), call.node},
-                        {Symbol("outcome"), kActionOutcomes[static_cast<size_t>(call.outcome)]},
-                        {Symbol("evidence"), call.evidence},
-                        {Symbol("begin"), call.begin.count},
-                        {Symbol("audit"), call.in_audit}});
+static void fields(JsonFields& f, ActionCall& x) {
+  using enum FieldPresence;
+  f(kAlways, "kind", x.kind);
+  f(kAlways, "node", x.node);
+  f(kAlways, "outcome", x.outcome, "",
+    named_form<ActionOutcome>(kActionOutcomes, ActionOutcome::kUnverified));
+  f(kAlways, "evidence", x.evidence);
+  f(kAlways, "begin", x.begin, "", RangeForm{0, INT64_MAX});
+  f(kAlways, "audit", x.in_audit);
 }
+
+Value action_call_to_value(const ActionCall& call) { return PlainForm().write(call); }
 
 std::vector<ActionCall> action_calls(const History& history) {
   std::vector<ActionCall> calls;
-  for (const auto& [line, position] : history.observations()) {
-    if (line.f.text() != kActionLine) continue;
-    const auto* name = std::ranges::find(kActionOutcomes, line.value.text_or("outcome", ""));
-    calls.push_back(
-        {std::string(line.value.text_or("kind", "")), Symbol(line.value.text_or("node", "")),
-         name == std::end(kActionOutcomes) ? ActionOutcome::kUnverified
-                                           : static_cast<ActionOutcome>(name - kActionOutcomes),
-         std::string(line.value.text_or("evidence", "")),
-         Nanos{std::max<int64_t>(0, line.value.int_or("begin", 0))}, line.time,
-         line.value.bool_or("audit", false)});
-  }
+  for (const auto& [line, position] : history.observations())
+    if (line.f.text() == kActionLine)
+      calls.emplace_back(read_json_as<ActionCall>(line.value)).end = line.time;
   return calls;
 }
 

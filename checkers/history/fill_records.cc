@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <span>
 
+#include "checkers/history/json_fields.h"
+
 namespace assay {
 namespace {
 
@@ -12,32 +14,13 @@ constexpr std::string_view kCopyFlaws[] = {
     "none",  "unwritten", "stale",     "lost",       "outdated", "torn",   "failed",
     "stuck", "unserved",  "undecided", "undeclared", "empty",    "refused"};
 
-template <typename Enum>
-Enum copy_word(std::span<const std::string_view> names, std::string_view name, Enum fallback) {
-  const auto found = std::ranges::find(names, name);
-  return found == names.end() ? fallback : static_cast<Enum>(found - names.begin());
-}
-
-std::vector<KeyMismatch> mismatches_in(const Value& rows) {
-  std::vector<KeyMismatch> all;
-  if (!rows.is_array()) return all;
-  for (const Value& row : rows.as_array()) {
-    all.push_back({.key = std::string(row.text_or("key", "")),
-                   .found = std::string(row.text_or("found", "")),
-                   .text = std::string(row.text_or("text", ""))});
-    if (row["expected"].is_array())
-      for (const Value& one : row["expected"].as_array())
-        if (one.is_string()) all.back().expected.emplace_back(one.as_text());
-  }
-  return all;
-}
-
-std::vector<CopyStep> steps_in(const Value& list) {
-  std::vector<CopyStep> steps;
-  if (list.is_array())
-    for (const Value& step : list.as_array())
-      steps.push_back({Nanos{step.int_or("time", 0)}, std::string(step.text_or("text", ""))});
-  return steps;
+template <class Record>
+std::vector<Record> timed_lines(const History& history, std::string_view name) {
+  std::vector<Record> records;
+  for (const auto& [line, position] : history.observations())
+    if (line.f.text() == name)
+      records.emplace_back(read_json_as<Record>(line.value)).time = line.time;
+  return records;
 }
 
 }  // namespace
@@ -45,81 +28,69 @@ std::vector<CopyStep> steps_in(const Value& list) {
 std::string_view to_string(CopyKind kind) { return kCopyKinds[static_cast<size_t>(kind)]; }
 std::string_view to_string(CopyFlaw flaw) { return kCopyFlaws[static_cast<size_t>(flaw)]; }
 
-Value to_value(const FillSize& size) {
-  return Value::object({{Symbol("keys"), size.keys},
-                        {Symbol("bytes"), size.bytes},
-                        {Symbol("loaded"), size.loaded},
-                        {Symbol("stalled"), size.stalled},
-                        {Symbol("load_error"), size.load_error},
-                        {Symbol("backups"), size.backups}});
+static void fields(JsonFields& f, FillSize& x) {
+  using enum FieldPresence;
+  f(kAlways, "keys", x.keys);
+  f(kAlways, "bytes", x.bytes);
+  f(kAlways, "loaded", x.loaded);
+  f(kAlways, "stalled", x.stalled);
+  f(kAlways, "load_error", x.load_error);
+  f(kAlways, "backups", x.backups);
 }
 
-Value to_value(const FillError& error) {
-  return Value::object({{Symbol("f"), error.f},
-                        {Symbol("node"), error.node},
-                        {Symbol("key"), error.key},
-                        {Symbol("class"), error.error_class},
-                        {Symbol("text"), error.text}});
+static void fields(JsonFields& f, FillError& x) {
+  using enum FieldPresence;
+  f(kAlways, "f", x.f);
+  f(kAlways, "node", x.node);
+  f(kAlways, "key", x.key);
+  f(kAlways, "class", x.error_class);
+  f(kAlways, "text", x.text);
 }
 
-Value to_value(const CopyCheck& check) {
-  Value::Array mismatches;
-  for (const KeyMismatch& one : check.mismatches)
-    mismatches.push_back(Value::object(
-        {{Symbol("key"), one.key},
-         {Symbol("found"), one.found},
-         {Symbol("expected"), Value::array(Value::Array(one.expected.begin(), one.expected.end()))},
-         {Symbol("text"), one.text}}));
-  Value::Object members{{Symbol("kind"), to_string(check.kind)},
-                        {Symbol("name"), check.name},
-                        {Symbol("flaw"), to_string(check.flaw)},
-                        {Symbol("text"), check.text},
-                        {Symbol("since"), check.since.count},
-                        {Symbol("mismatches"), Value::array(std::move(mismatches))}};
-  if (check.in_list) members.emplace_back(Symbol("in_list"), true);
-  if (check.is_returned) members.emplace_back(Symbol("returned"), true);
-  Value::Array steps;
-  for (const auto& [time, text] : check.steps)
-    steps.push_back(Value::object({{Symbol("time"), time.count}, {Symbol("text"), text}}));
-  if (!steps.empty()) members.emplace_back(Symbol("steps"), Value::array(std::move(steps)));
-  return Value::object(std::move(members));
+static void fields(JsonFields& f, KeyMismatch& x) {
+  using enum FieldPresence;
+  f(kAlways, "key", x.key);
+  f(kAlways, "found", x.found);
+  f(kAlways, "expected", x.expected);
+  f(kAlways, "text", x.text);
 }
+
+static void fields(JsonFields& f, CopyStep& x) {
+  f(FieldPresence::kAlways, "time", x.time);
+  f(FieldPresence::kAlways, "text", x.text);
+}
+
+static void fields(JsonFields& f, CopyCheck& x) {
+  using enum FieldPresence;
+  f(kAlways, "kind", x.kind, "", named_form<CopyKind>(kCopyKinds, CopyKind::kKeys));
+  f(kAlways, "name", x.name);
+  f(kAlways, "flaw", x.flaw, "", named_form<CopyFlaw>(kCopyFlaws, CopyFlaw::kUndecided));
+  f(kAlways, "text", x.text);
+  f(kAlways, "since", x.since, "", RangeForm{0, INT64_MAX});
+  f(kAlways, "mismatches", x.mismatches);
+  f(kIfSet, "in_list", x.in_list);
+  f(kIfSet, "returned", x.is_returned);
+  f(kIfSet, "steps", x.steps);
+}
+
+Value to_value(const FillSize& size) { return PlainForm().write(size); }
+Value to_value(const FillError& error) { return PlainForm().write(error); }
+Value to_value(const CopyCheck& check) { return PlainForm().write(check); }
 
 std::optional<FillSize> fill_size(const History& history) {
   std::optional<FillSize> size;
   for (const auto& [line, position] : history.observations())
-    if (const Value& value = line.value; line.f.text() == kFillLine)
-      size = FillSize{value.int_or("keys", 0),
-                      value.int_or("bytes", 0),
-                      value.int_or("loaded", 0),
-                      std::string(value.text_or("stalled", "")),
-                      std::string(value.text_or("load_error", "")),
-                      value.int_or("backups", 0)};
+    if (line.f.text() == kFillLine) size = read_json_as<FillSize>(line.value);
   return size;
 }
 
 std::vector<FillError> fill_errors(const History& history) {
-  std::vector<FillError> errors;
-  for (const auto& [line, position] : history.observations())
-    if (const Value& value = line.value; line.f.text() == kFillErrorLine)
-      errors.push_back({Symbol(value.text_or("f", "")), Symbol(value.text_or("node", "")),
-                        Symbol(value.text_or("key", "")), Symbol(value.text_or("class", "")),
-                        std::string(value.text_or("text", "")), line.time});
-  return errors;
+  return timed_lines<FillError>(history, kFillErrorLine);
 }
 
 std::vector<CopyCheck> copy_checks(const History& history) {
-  std::vector<CopyCheck> checks;
-  for (const auto& [line, position] : history.observations())
-    if (const Value& value = line.value; line.f.text() == kCopyLine)
-      checks.push_back({copy_word(kCopyKinds, value.text_or("kind", ""), CopyKind::kKeys),
-                        std::string(value.text_or("name", "")),
-                        copy_word(kCopyFlaws, value.text_or("flaw", ""), CopyFlaw::kUndecided),
-                        std::string(value.text_or("text", "")),
-                        std::min(line.time, Nanos{std::max<int64_t>(0, value.int_or("since", 0))}),
-                        line.time, mismatches_in(value["mismatches"]),
-                        value.bool_or("in_list", false), value.bool_or("returned", false),
-                        steps_in(value["steps"])});
+  std::vector<CopyCheck> checks = timed_lines<CopyCheck>(history, kCopyLine);
+  for (CopyCheck& check : checks) check.since = std::min(check.since, check.time);
   return checks;
 }
 

@@ -1,8 +1,6 @@
 #include "checkers/history/unchecked.h"
 
-#include <algorithm>
-
-#include "checkers/history/value.h"
+#include "checkers/history/json_fields.h"
 
 namespace assay {
 namespace {
@@ -15,19 +13,15 @@ static_assert(std::size(kFactKindNames) == static_cast<size_t>(FactKind::kCount)
 
 std::string_view to_string(FactKind kind) { return kFactKindNames[static_cast<size_t>(kind)]; }
 
-Value unchecked_to_value(const Unchecked& facts) {
-  return Value::object({{Symbol("kind"), to_string(facts.kind)},
-                        {Symbol("count"), facts.count},
-                        {Symbol("text"), facts.text}});
+void fields(JsonFields& f, Unchecked& x) {
+  using enum FieldPresence;
+  // A kind of a later release must not get lost, so it counts as an answer.
+  f(kRequired, "kind", x.kind, "", named_form<FactKind>(kFactKindNames, FactKind::kAnswer));
+  f(kRequired, "count", x.count, "", RangeForm{1, INT32_MAX});
+  f(kRequired, "text", x.text);
 }
 
-// A kind of a later release must not get lost, so it counts as an answer.
-Unchecked unchecked_from_value(const Value& value) {
-  const auto* name = std::ranges::find(kFactKindNames, value.text_or("kind", ""));
-  return {name == std::end(kFactKindNames) ? FactKind::kAnswer
-                                           : static_cast<FactKind>(name - kFactKindNames),
-          std::string(value.text_or("text", "")),
-          std::clamp<int64_t>(value.int_or("count", 1), 1, INT32_MAX)};
-}
+Value unchecked_to_value(const Unchecked& facts) { return PlainForm().write(facts); }
+Unchecked unchecked_from_value(const Value& value) { return read_json_as<Unchecked>(value); }
 
 }  // namespace assay

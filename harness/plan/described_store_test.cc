@@ -19,7 +19,7 @@ std::vector<std::string> planned_cases(const std::string& target) {
   request.profile = *load_profile("quick");
   const auto suite = make_suite(request, 0);
   if (!suite) return {target + ": " + suite.error().message};
-  std::vector<std::string> cases = {obligations_to_value(suite->obligations).to_json()};
+  std::vector<std::string> cases = {PlainForm().write(suite->obligations).to_json()};
   for (const SuiteCell& cell : suite->cells) {
     const auto plan = make_plan(cell.cell.spec);
     if (!plan) return {target + ": " + plan.error().message};

@@ -368,12 +368,12 @@ TEST(EvidenceJson, ReadsBackWhatItWrites) {
   RunEvidence run = failing(violation("linearizable", {"read", seconds(1), seconds(2)}));
   run.purpose.beyond_claims = true;
   run.checks["watch"] = "out of time";
-  const Value written = evidence_to_value(run);
-  EXPECT_EQ(evidence_to_value(evidence_from_value(written)), written);
-  EXPECT_EQ(evidence_from_value(written).findings.at(0).suspects, run.findings[0].suspects);
-  const Value obligations = obligations_to_value(two_kinds());
-  EXPECT_EQ(obligations_to_value(obligations_from_value(obligations)), obligations);
-  EXPECT_EQ(conclude(token_pair(), obligations_from_value(obligations)).verdict, kValid);
+  const Value written = PlainForm().write(run);
+  EXPECT_EQ(PlainForm().write(read_json_as<RunEvidence>(written)), written);
+  EXPECT_EQ(read_json_as<RunEvidence>(written).findings.at(0).suspects, run.findings[0].suspects);
+  const Value obligations = PlainForm().write(two_kinds());
+  EXPECT_EQ(PlainForm().write(read_json_as<Obligations>(obligations)), obligations);
+  EXPECT_EQ(conclude(token_pair(), read_json_as<Obligations>(obligations)).verdict, kValid);
 }
 
 }  // namespace

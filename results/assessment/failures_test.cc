@@ -96,7 +96,7 @@ TEST(Symptoms, AreTheSameAfterAFindingWasStored) {
   RunEvidence run = passing();
   run.findings = findings_of(run_with(
       {kHashes, seen("fill/view", "index"), violation("durable", {.in_list = true}), kStale}));
-  const RunEvidence read = evidence_from_value(evidence_to_value(run));
+  const RunEvidence read = read_json_as<RunEvidence>(PlainForm().write(run));
   ASSERT_EQ(read.findings.size(), 4);
   for (size_t i = 0; i < read.findings.size(); ++i)
     EXPECT_EQ(symptom_of(read.findings[i]).title(), symptom_of(run.findings[i]).title());

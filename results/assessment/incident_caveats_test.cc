@@ -16,9 +16,9 @@ TEST(IncidentCaveats, ReachTheLineOfAValidVerdictFromStoredEvidence) {
   checker.counts.emplace_back(count_name::kErrorsAfterRecovery, 180);
   checker.counts.emplace_back(count_name::kClientFailures, 5);
   RunEvidence run = testing_evidence::passing("a");
-  run.incidents =
-      evidence_from_value(evidence_to_value(evidence_of(testing_evidence::run_with({checker}))))
-          .incidents;
+  run.incidents = read_json_as<RunEvidence>(
+                      PlainForm().write(evidence_of(testing_evidence::run_with({checker}))))
+                      .incidents;
   const Conclusion conclusion = assess(obligations_of({}), std::vector{run, run}, {}, {}).actual;
   EXPECT_EQ(conclusion.verdict, Status::kValid);
   EXPECT_THAT(

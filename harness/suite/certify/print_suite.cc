@@ -137,7 +137,7 @@ Value plan_to_value(const CertifyRequest& request, const Suite& suite) {
                         {Symbol("target"), request.target},
                         {Symbol("best_verdict"), to_string(best.verdict)},
                         {Symbol("cases"), Value::array(std::move(cases))},
-                        {Symbol("inventory"), inventory_to_value(best.inventory)}});
+                        {Symbol("inventory"), PlainForm().write(best.inventory)}});
 }
 
 std::string duration_text(const CertifyRequest& request, const Suite& suite,
