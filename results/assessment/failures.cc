@@ -66,10 +66,10 @@ bool explains(const Group& group, const Symptom& symptom, const Occurrences& see
 }
 
 Failure failure_of(const Group& group) {
-  // The simplest account: no fault, and no other violation that explains it.
+  // The simplest account: no fault, no other violation that explains it, and a wrong value.
   const Occurrence example = std::ranges::min(group.begin()->second, {}, [](const Occurrence& one) {
     return std::tuple(one.run->purpose.control_run.has_value(), !one.is_before_faults(),
-                      one.finding->consequence);
+                      one.finding->consequence, !kind_of_finding(*one.finding).is_of_content);
   });
   Failure failure{.example = *example.finding, .needs_no_fault = example.is_before_faults()};
   std::set<std::string> clusters;

@@ -49,6 +49,13 @@ TEST(Failures, SymptomsThatComeTogetherAreOneAndKeepTheirFingerprints) {
               ElementsAre("lost-write", "stale-read", "isolation/G0", "watch/atomic"));
 }
 
+TEST(Failures, AWrongValueIsABetterExampleThanAnEarlierRevision) {
+  const auto failures = failures_of(
+      {{seen("revisions/header-revision", anomaly_variant::kRead, seconds(2))}, {kStale}});
+  ASSERT_EQ(failures.size(), 1);
+  EXPECT_EQ(failures[0].example.check, "linearizable");
+}
+
 TEST(Failures, ASymptomThatMostlyComesAloneIsAnotherFailure) {
   EXPECT_THAT(harms_of({{kLost, kStale}, {kStale}, {kStale}}),
               ElementsAre(Harm::kLostWrite, Harm::kStaleRead));

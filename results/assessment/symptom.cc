@@ -6,7 +6,6 @@
 #include "checkers/history/formatting.h"
 
 namespace assay {
-namespace {
 
 // A stored finding has no variant, but the kinds of one check differ in their guarantees.
 const AnomalyKind& kind_of_finding(const RunFinding& finding) {
@@ -16,6 +15,8 @@ const AnomalyKind& kind_of_finding(const RunFinding& finding) {
   });
   return kind == anomaly_kinds().end() ? kind_of(finding.check, {}) : *kind;
 }
+
+namespace {
 
 // A consequence has the fingerprint of its cause.
 std::string named_part(const RunFinding& finding) {

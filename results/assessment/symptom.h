@@ -21,6 +21,7 @@ struct Symptom {
   std::string headline(const std::string& circumstances) const;
 };
 
+const AnomalyKind& kind_of_finding(const RunFinding& finding);
 Symptom symptom_of(const RunFinding& finding);
 
 }  // namespace assay

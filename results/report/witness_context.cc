@@ -12,6 +12,7 @@
 #include "checkers/history/stalls.h"
 #include "checkers/serving_node.h"
 #include "results/anomaly_time.h"
+#include "results/assessment/anomaly_kinds.h"
 #include "results/report/fault_reach.h"
 #include "results/report/markup.h"
 #include "results/report/words.h"
@@ -336,7 +337,8 @@ std::vector<std::pair<std::string, std::string>> witness_context_rows(const Repo
     rows.emplace_back(kMeanwhileRow,
                       events_text(report, start_of_context(report.history, report.witness, *wrong),
                                   wrong->return_time()));
-    if (const std::string extent = extent_of_wrong_read(report.history, *wrong); !extent.empty())
+    if (const std::string extent = extent_of_wrong_read(report.history, *wrong);
+        !extent.empty() && kind_of(report.witness.path, {}).is_of_content)
       rows.emplace_back(kExtentRow, undone_delete(report.history, *wrong) + extent);
   }
   if (report.verdict.word() == Word::kBlocked || report.verdict.word() == Word::kInvalid)
