@@ -109,7 +109,7 @@ struct WordForm {
 };
 
 template <class T>
-auto word_form(auto name, auto parse, std::optional<T> fallback = std::nullopt) {
+auto word_form(auto name, auto parse, const std::optional<T>& fallback = std::nullopt) {
   return WordForm<T, decltype(name), decltype(parse)>{name, parse, fallback};
 }
 
