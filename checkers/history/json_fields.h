@@ -112,9 +112,11 @@ struct PlainForm {
     } else if constexpr (std::is_same_v<T, bool>) {
       if (!stored.is_bool()) return false;
       value = stored.as_bool();
-    } else if constexpr (std::is_integral_v<T> || std::is_same_v<T, Nanos>) {
+    } else if constexpr (std::is_same_v<T, Nanos>) {
+      return read_scalar(stored, value.count);
+    } else if constexpr (std::is_integral_v<T>) {
       if (!stored.is_int()) return false;
-      value = T(stored.as_int());
+      value = static_cast<T>(stored.as_int());
     } else {
       if (!stored.is_string()) return false;
       value = T(stored.as_text());

@@ -62,7 +62,7 @@ bool starts_with_columns(std::string_view line) {
 std::string wrapped_list(std::string_view head) {
   std::vector<std::string_view> path;
   for (size_t at = 0; at < head.size() && head[at] != '['; ++at) {
-    if (head[at] == '{') path.emplace_back();
+    if (head[at] == '{') path.emplace_back("");
     if (head[at] == '}' && !path.empty()) path.pop_back();
     if (path.empty() && kBlanks.find(head[at]) == kBlanks.npos) return "";
     if (head[at] != '"') continue;

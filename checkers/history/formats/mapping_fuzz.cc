@@ -14,7 +14,7 @@ std::string mapped_lines(std::string_view text, const ReadOptions& options) {
   if (!history) {
     const std::string& message = history.error().message;
     ASSAY_CHECK(history.error().fault == Fault::kInput &&
-                    (message.starts_with("h:") || message.starts_with("--map: ")),
+                    (message.starts_with("h:") || message.starts_with("--map:")),
                 "%s", message.c_str());
     return "refused";
   }
