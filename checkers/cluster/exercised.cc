@@ -17,7 +17,7 @@ void add_operation_items(const History& history, ItemSet& items) {
     if (history[id].type() != OpType::kOk) continue;
     if (audit_write_in(history[id].invoke_extra()) == AuditWrite::kLargestValue)
       items.insert(item::kLargestValue);
-    const Value& call = history[id].invoke_extra()["call"];  // see OwnCall
+    const Value call = history[id].invoke_extra()["call"];  // see OwnCall
     served.insert(call.is_string() ? call.as_symbol() : history[id].f());
   }
   for (const Symbol op : served) items.insert({ItemKind::kOperation, std::string(op.text())});

@@ -68,7 +68,8 @@ class ObjectCounting {
   void judge(const Operation& list, Findings& findings) {
     const std::string prefix(list.key().text());
     int64_t objects = 0;
-    for (const Value& row : list.result().as_array())
+    const Value rows = list.result();
+    for (const Value& row : rows.as_array())
       objects += row.as_array()[0].as_text().starts_with(prefix + std::string(kCountedObject));
     ++lists_;
     most_ = std::max(most_, objects);

@@ -108,7 +108,7 @@ class Collector {
     size_t last_leg = 0;
   };
   Thread* thread_of(const Operation& op) {
-    const Value& name = op.invoke_extra()[kSession.text()];
+    const Value name = op.invoke_extra()[kSession.text()];
     return name.is_null() ? nullptr : &threads_[name.to_json()];
   }
 

@@ -462,7 +462,8 @@ bool oracle_accepts(const History& history) {
     if (op.f() == f::write) change(op.key().text(), op.argument(), ok ? op.revision().number() : 0);
     if (op.f() == f::delete_) change(op.key().text(), Value(), op.at().number());
     if (op.f() == f::txn) {
-      for (const Value& w : op.argument().as_array())
+      const Value writes = op.argument();
+      for (const Value& w : writes.as_array())
         change(w.as_array()[1].as_text(), w.as_array()[2], op.revision().number());
     }
     if (op.f() != f::watch) continue;
