@@ -121,8 +121,12 @@ TEST_F(IntentsTest, RestBetweenOneAndTheNextAndNeverBetweenLookingAndWriting) {
   int64_t rested = 0;
   for (size_t i = 1; i < ops.size(); ++i) {
     const Nanos gap = ops[i].time - ops[i - 1].time;
-    if (ops[i].f == f::write) EXPECT_LE(gap, milliseconds(2));
-    if (ops[i].f == f::read) EXPECT_LE(gap, milliseconds(102));
+    if (ops[i].f == f::write) {
+      EXPECT_LE(gap, milliseconds(2));
+    }
+    if (ops[i].f == f::read) {
+      EXPECT_LE(gap, milliseconds(102));
+    }
     rested += gap > milliseconds(10);
   }
   EXPECT_GT(rested, 5);

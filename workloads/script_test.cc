@@ -158,7 +158,9 @@ TEST_F(ScriptWorkload, ASplitNamesEveryNodeAndAWaitForAnswersIsForAllThatAreUnde
   int answered = 0;
   for (const SimulatedEvent& event : simulated_.events) {
     answered += event.op.process.is_client() && event.op.type == OpType::kOk;
-    if (event.op.f == Symbol("stop-partition")) EXPECT_EQ(answered, 2);
+    if (event.op.f == Symbol("stop-partition")) {
+      EXPECT_EQ(answered, 2);
+    }
   }
 }
 

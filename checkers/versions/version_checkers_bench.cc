@@ -45,7 +45,6 @@ Value object(std::initializer_list<std::pair<const char*, Value>> members) {
   for (const auto& [name, value] : members) all.emplace_back(Symbol(name), value);
   return Value::object(std::move(all));
 }
-Value number(Token token) { return token.is_number() ? Value(token.number()) : Value(0); }
 
 // A versioned store, in one place and without faults.
 class Store {

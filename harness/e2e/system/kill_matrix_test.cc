@@ -142,7 +142,9 @@ class KillMatrix : public testing::TestWithParam<std::tuple<const char*, bool>> 
     eventually([&] { return (victim = find_role(role, program.pid())) > 0; },
                std::chrono::seconds(2));
     const auto networks = networks_below(program.pid());
-    if (moment.when == When::kDuringTheRun) EXPECT_FALSE(networks.empty());
+    if (moment.when == When::kDuringTheRun) {
+      EXPECT_FALSE(networks.empty());
+    }
     if (victim > 0) send_signal(victim, SIGKILL);  // in a teardown it may be gone already
     const Ended ended = program.wait(std::chrono::seconds(30));
     if (victim > 0 && moment.when != When::kInTeardown) {

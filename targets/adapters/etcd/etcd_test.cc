@@ -163,10 +163,12 @@ TEST_F(EtcdTarget, WhatIsLeftOpenIsDrawnFromTheSeed) {
     EXPECT_EQ(drawn.size(), 4u);
     for (const auto& [option, value] : drawn) {
       seen.insert(option + "=" + value);
-      if (option == "heartbeat-ms")
+      if (option == "heartbeat-ms") {
         EXPECT_TRUE(std::stoi(value) >= 50 && std::stoi(value) <= 100) << value;
-      if (option == "election-timeout-ms")
+      }
+      if (option == "election-timeout-ms") {
         EXPECT_TRUE(std::stoi(value) >= 500 && std::stoi(value) <= 1000) << value;
+      }
     }
     // Said again, they are the same settings.
     const auto again = etcd_with(drawn, seed + 1);
