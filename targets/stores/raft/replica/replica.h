@@ -157,7 +157,8 @@ class Replica {
   // this node has applied; any other is linearizable.
   void read(kv::Request request, Done done);
   // Done, without a result, once the voter `to` is known to lead. Refused on any node but the
-  // leader; unknown if another node wins, or none within two election timeouts.
+  // leader; unknown if another node wins, or none within two election timeouts. After
+  // that, a late message can still start the election.
   void transfer_leadership(NodeId to, Done done);
 
   void on_tick();
