@@ -1,6 +1,6 @@
 // Nemesis: a kind of fault: when it strikes (a generator) and how (against a Cluster).
 //
-// Its operations are start-KIND and stop-KIND (checkers/history/vocabulary.h). Victims and shapes
+// Its operations are start-KIND and stop-KIND (`assay schema history-line`). Victims and shapes
 // are chosen when the start executes and stand in its completion, with what was observed.
 #pragma once
 

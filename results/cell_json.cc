@@ -147,12 +147,4 @@ Value cell_to_value(const CertificateCell& cell) { return PlainForm().write(cell
 CertificateCell cell_from_value(const Value& value) { return read_json_as<CertificateCell>(value); }
 Value cell_schema() { return PlainForm().schema(CertificateCell()); }
 
-Value spaces_to_value(const CoveredSpaces& spaces) { return kSpacesForm.write(spaces); }
-
-CoveredSpaces spaces_from_value(const Value& value) {
-  CoveredSpaces spaces;
-  kSpacesForm.read(value, spaces);
-  return spaces;
-}
-
 }  // namespace assay

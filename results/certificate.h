@@ -166,8 +166,6 @@ std::string confidence_bound(const Certificate& certificate);
 const CertificateCell* first_problem(const Certificate& certificate);
 
 Value certificate_to_value(const Certificate& certificate);
-Value spaces_to_value(const CoveredSpaces& spaces);
-CoveredSpaces spaces_from_value(const Value& value);
 Value cell_to_value(const CertificateCell& cell);
 CertificateCell cell_from_value(const Value& value);
 // `name` stands for the file in the error.

@@ -132,11 +132,7 @@ Texts all_limits(const Certificate& certificate) {
 
 void subject_fields(JsonFields& f, Certificate& x) {
   Conclusion& actual = x.assessment.actual;
-  f.derived(
-      kRequired, "format", [] { return std::string("assay-certificate"); }, "",
-      described_as(R"({"const": "assay-certificate"})"));
-  f.derived(
-      kRequired, "version", [] { return 1; }, "", described_as(R"({"const": 1})"));
+  add_format(f, "assay-certificate");
   f.through(
       kIfSet, "backend", [&] { return std::string(x.simulated ? "sim" : ""); },
       [&](const std::string& name) { x.simulated = name == "sim"; }, "",

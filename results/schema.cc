@@ -1,6 +1,14 @@
 #include "results/schema.h"
 
+#include "checkers/history/json_forms.h"
+#include "checkers/history/json_text.h"
+
 namespace assay {
+
+std::string schema_document(const char* title, const Value& schema) {
+  return pretty_json(with_first_field(with_first_field(schema, "title", title), "$schema",
+                                      "https://json-schema.org/draft/2020-12/schema"));
+}
 
 const Schema* find_schema(std::string_view name) {
   for (const Schema& schema : all_schemas()) {
@@ -9,11 +17,15 @@ const Schema* find_schema(std::string_view name) {
   return nullptr;
 }
 
-Result<void> validate_form(const Value& document, std::string_view name, std::string_view text,
-                           const std::string& file) {
+const Schema& schema_named(std::string_view name) {
   const Schema* schema = find_schema(name);
   ASSAY_CHECK(schema != nullptr, "no schema %.*s", static_cast<int>(name.size()), name.data());
-  return validate(document, schema->text, text, file);
+  return *schema;
+}
+
+Result<void> validate_form(const Value& document, std::string_view name, std::string_view text,
+                           const std::string& file) {
+  return validate(document, schema_named(name).text, text, file);
 }
 
 }  // namespace assay

@@ -15,9 +15,13 @@ struct Schema {
   std::string_view text;     // the schema, indented JSON
 };
 
-// In the order to list: spec, verdict, proof, index, history-header, history-line.
+// The text of a schema that a list of fields has given.
+std::string schema_document(const char* title, const Value& schema);
+
+// Those of the files that results/ knows, in the order to list.
 const std::vector<Schema>& all_schemas();
-const Schema* find_schema(std::string_view name);  // nullptr when there is none
+const Schema* find_schema(std::string_view name);   // nullptr when there is none
+const Schema& schema_named(std::string_view name);  // aborts when there is none
 
 // validate() of json_schema.h by a schema's name.
 Result<void> validate_form(const Value& document, std::string_view schema, std::string_view text,

@@ -1,9 +1,9 @@
 // The schemas themselves. A change here that makes an older file invalid needs a new version.
 #include "results/schema.h"
 
-#include "checkers/history/json_text.h"
 #include "results/comparison.h"
 #include "results/spec/run_options.h"
+#include "results/store.h"
 #include "results/stored_forms.h"
 
 namespace assay {
@@ -95,124 +95,6 @@ constexpr std::string_view kProof = R"json({
       "additionalProperties": false
     }
   ]
-}
-)json";
-
-constexpr std::string_view kIndex = R"json({
-  "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "a line of results/runs/index.jsonl: one finished run",
-  "type": "object",
-  "required": ["format", "version", "folder", "started", "target", "workload", "faults", "seed",
-               "verdict", "reason", "operations", "duration_ms"],
-  "properties": {
-    "format": {"const": "assay-index"},
-    "version": {"const": 1},
-    "folder": {"title": "run folder, relative to the index file", "type": "string"},
-    "started": {"title": "UTC", "type": "string"},
-    "target": {"type": "string"},
-    "workload": {"type": "string"},
-    "faults": {"type": "string"},
-    "seed": {"type": "integer"},
-    "verdict": {"enum": ["valid", "invalid", "unknown", "vacuous", "blocked", "failed", "interrupted"]},
-    "reason": {"type": "string"},
-    "operations": {
-      "type": "object",
-      "required": ["ok", "fail", "info"],
-      "properties": {
-        "ok": {"type": "integer", "minimum": 0},
-        "fail": {"type": "integer", "minimum": 0},
-        "info": {"type": "integer", "minimum": 0}
-      }
-    },
-    "duration_ms": {"type": "integer", "minimum": 0},
-    "failures": {"title": "with --known-failures: the status of each fingerprint", "type": "object",
-                 "additionalProperties": {"type": "string"}}
-  }
-}
-)json";
-
-constexpr std::string_view kHistoryHeader = R"json({
-  "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "the first line of history.jsonl",
-  "type": "object",
-  "required": ["format", "version", "time_unit"],
-  "properties": {
-    "format": {"const": "assay-history"},
-    "version": {"const": 1},
-    "time_unit": {"const": "ns"},
-    "target": {"type": "string"},
-    "workload": {"type": "string"},
-    "checkers": {"type": "array", "items": {"type": "string"}},
-    "extra_checkers": {"type": "array", "items": {"type": "string"}},
-    "sequences": {"type": "array", "items": {"type": "string"}},
-    "model": {"title": "one of `assay list models`", "type": "string"},
-    "origin": {"title": "the tool whose conventions a converted history keeps", "const": "jepsen"},
-    "initial": {},
-    "failed_cas": {"enum": ["observe", "ignore"]},
-    "null_read": {"enum": ["value", "unknown"]},
-    "token": {"enum": ["orderable", "opaque", "none"]},
-    "token_kind": {"type": "string"},
-    "nodes": {"type": "array", "items": {"type": "string"}},
-    "faults": {"type": "array", "items": {"type": "string"}},
-    "protocol": {"type": "string"},
-    "open_loop": {"type": "boolean"},
-    "configured_items": {"title": "the items of a test plan that the run tests by its settings alone", "type": "array", "items": {"type": "string"}},
-    "own_faults": {"type": "array", "items": {"type": "string"}},
-    "fault_traits": {
-      "title": "by kind, for every fault that the run can inject",
-      "type": "object",
-      "additionalProperties": {
-        "type": "object",
-        "required": ["effect"],
-        "properties": {
-          "effect": {"title": "what it does to the store, such as partition or crash", "type": "string"},
-          "needs_durable": {"type": "string"},
-          "may_stop": {"type": "string"},
-          "degrades": {"type": "boolean"},
-          "silent": {"type": "boolean"},
-          "flaps": {"type": "boolean"},
-          "action": {"title": "of an action: once, online and rebuilds", "type": "object"}
-        }
-      }
-    },
-    "seed": {"type": "integer"},
-    "claims": {"type": "object"},
-    "thresholds": {"type": "object", "additionalProperties": {"type": "number"}},
-    "timing": {"type": "object", "additionalProperties": {"type": "integer"}},
-    "spec": {"type": "object"}
-  }
-}
-)json";
-
-constexpr std::string_view kHistoryLine = R"json({
-  "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "a line of history.jsonl after the header: an invocation, a completion, or an observation",
-  "type": "object",
-  "required": ["process", "type", "f"],
-  "properties": {
-    "index": {"type": "integer", "minimum": 0},
-    "time": {"title": "ns since the run's start", "type": "integer", "minimum": 0},
-    "process": {"anyOf": [{"type": "integer", "minimum": 0}, {"enum": ["nemesis", "observer"]}]},
-    "type": {"enum": ["invoke", "ok", "fail", "info"]},
-    "f": {"type": "string"},
-    "key": {"type": ["string", "integer"]},
-    "value": {},
-    "node": {"type": "string"},
-    "revision": {"$ref": "#/$defs/token"},
-    "at": {"$ref": "#/$defs/token"},
-    "expected": {"$ref": "#/$defs/token"},
-    "scheduled": {"type": "integer"},
-    "phase": {"type": "string"},
-    "error": {
-      "type": "object",
-      "properties": {
-        "class": {"type": "string"},
-        "text": {"type": "string"},
-        "current": {"$ref": "#/$defs/token"}
-      }
-    }
-  },
-  "$defs": {"token": {"type": ["integer", "string"]}}
 }
 )json";
 
@@ -366,67 +248,6 @@ constexpr std::string_view kFailureRate = R"json({
 }
 )json";
 
-constexpr std::string_view kNightState = R"json({
-  "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "What earlier nights covered and found",
-  "type": "object",
-  "required": ["format", "version", "coverage", "failures"],
-  "properties": {
-    "format": {"const": "assay-state"},
-    "version": {"const": 1},
-    "coverage": {"title": "by space, how often each item was covered", "type": "object",
-                 "additionalProperties": {"type": "object", "additionalProperties": {"type": "integer", "minimum": 0, "maximum": 1000000000000}}},
-    "failures": {"title": "the most recently seen first", "type": "array", "maxItems": 100, "items": {
-      "type": "object", "required": ["fingerprint", "spec"],
-      "properties": {"fingerprint": {"type": "string"}, "spec": {"type": "object"}}
-    }}
-  }
-}
-)json";
-
-constexpr std::string_view kRequest = R"json({
-  "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "certify.json: the options of a certification; `assay certify --resume` and `assay merge` read it",
-  "type": "object",
-  "required": ["format", "version", "target", "profile", "contract", "seed", "shard", "shards"],
-  "properties": {
-    "format": {"const": "assay-certify"},
-    "version": {"const": 1},
-    "target": {"type": "string"},
-    "settings": {"type": "object", "additionalProperties": {"type": "string"}},
-    "profile": {"type": "string"},
-    "contract": {"enum": ["strong", "weak"]},
-    "backend": {"enum": ["process", "sim"]},
-    "nodes": {"type": "integer", "minimum": 1},
-    "net": {"type": "string"},
-    "hosts": {"type": "string"},
-    "seed": {"type": "integer", "minimum": 0},
-    "shard": {"type": "integer", "minimum": 1},
-    "shards": {"type": "integer", "minimum": 1},
-    "time_limit": {"type": "integer", "minimum": 0, "title": "time budget in ns, if the profile has one"},
-    "label": {"type": "string"},
-    "cases": {"type": "array", "items": {"type": "string"}},
-    "profile_hash": {"type": "string", "title": "hash of profile.json in the same folder"},
-    "timing": {"type": "object", "additionalProperties": false, "properties": {
-      "fault-duration": {"type": "string"}, "nemesis-interval": {"type": "string"}, "op-timeout": {"type": "string"},
-      "recovery-time": {"type": "string"}, "rate": {"type": "string"}
-    }},
-    "require": {"type": "array", "items": {"type": "string"}},
-    "rules": {"enum": [3, 5], "title": "absent or 3: the suite is planned as earlier releases did"},
-    "allow_untested": {"type": "array", "items": {"type": "string"}},
-    "no_trace": {"type": "boolean"},
-    "no_pack": {"type": "boolean"},
-    "unavailable_faults": {"type": "object", "additionalProperties": {"type": "string"}}
-  },
-  "additionalProperties": false
-}
-)json";
-
-std::string schema_document(const char* title, const Value& schema) {
-  return pretty_json(with_first_field(with_first_field(schema, "title", title), "$schema",
-                                      "https://json-schema.org/draft/2020-12/schema"));
-}
-
 }  // namespace
 
 const std::vector<Schema>& all_schemas() {
@@ -434,21 +255,24 @@ const std::vector<Schema>& all_schemas() {
   static const std::string certificate =
       schema_document("certificate.json: the verdict of a test suite for each guarantee", certificate_schema());
   static const std::string cell = schema_document("a line of cells.jsonl: one finished attempt at a test case", cell_schema());
+  static const std::string index =
+      schema_document("a line of results/runs/index.jsonl: one finished run", PlainForm().schema(IndexLine()));
+  static const std::string header = schema_document("the first line of history.jsonl", history_header_schema());
+  static const std::string line = schema_document(
+      "a line of history.jsonl after the header: an invocation, a completion, or an observation", history_line_schema());
   static const std::string spec = std::string(kSpecHead).append(run_option_schemas()).append(kSpecTail);
   static const std::vector<Schema> schemas = {
       {"spec", "spec.json: test specification and run metadata", spec},
       {"verdict", "verdict.json: the verdict tree", verdict},
       {"proof", "a line of `assay check --proof` output", kProof},
-      {"index", "a line of index.jsonl: one finished run", kIndex},
-      {"history-header", "the first line of history.jsonl", kHistoryHeader},
-      {"history-line", "a line of history.jsonl after the header", kHistoryLine},
+      {"index", "a line of index.jsonl: one finished run", index},
+      {"history-header", "the first line of history.jsonl", header},
+      {"history-line", "a line of history.jsonl after the header", line},
       {"certificate", "certificate.json: what `assay certify` found, for each guarantee", certificate},
       {"certificate-cell", "a line of cells.jsonl: one attempt at a test case", cell},
-      {"certify", "certify.json: the options of a certification", kRequest},
       {"comparison", "comparison.json: targets side by side", comparison_schema()},
       {"result", "what --json prints for one run or check", kResult},
       {"known-failures", "the file of --known-failures", kKnownFailures},
-      {"state", "the file of --state", kNightState},
       {"failure-rate", "what `assay shrink` and `assay rerun --reproduce` measured", kFailureRate},
   };
   return schemas;

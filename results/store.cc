@@ -9,7 +9,7 @@
 #include "checkers/history/output_file.h"
 #include "results/files.h"
 #include "results/schema.h"
-#include "results/text_map.h"
+#include "results/stored_forms.h"
 #include "results/verdict_json.h"
 
 namespace assay {
@@ -62,58 +62,19 @@ std::string followed(std::string path) {
   return path;
 }
 
-Value index_value(const IndexLine& line) {
-  const auto object = [](std::initializer_list<std::pair<const char*, Value>> members) {
-    Value::Object out;
-    for (const auto& [name, value] : members) out.emplace_back(Symbol(name), value);
-    return Value::object(std::move(out));
-  };
-  const Value always = object(
-      {{"format", "assay-index"},
-       {"version", 1},
-       {"folder", line.folder},
-       {"started", line.started},
-       {"target", line.target},
-       {"workload", line.workload},
-       {"faults", line.faults},
-       {"seed", static_cast<int64_t>(line.seed)},
-       {"verdict", line.verdict},
-       {"reason", line.reason},
-       {"operations", object({{"ok", line.ok}, {"fail", line.fail}, {"info", line.info}})},
-       {"duration_ms", line.duration_ms}});
-  Value::Object members = always.as_object();
-  if (!line.failures.empty()) members.emplace_back(Symbol("failures"), text_map_to_value(line.failures));
-  return Value::object(std::move(members));
-}
-
-IndexLine index_line(const Value& value) {  // of the schema's form
-  const auto text = [&](const char* name) { return std::string(value[name].as_text()); };
-  IndexLine line;
-  line.folder = text("folder");
-  line.started = text("started");
-  line.target = text("target");
-  line.workload = text("workload");
-  line.faults = text("faults");
-  line.seed = static_cast<uint64_t>(value["seed"].as_int());
-  line.verdict = text("verdict");
-  line.reason = text("reason");
-  line.ok = value["operations"]["ok"].as_int();
-  line.fail = value["operations"]["fail"].as_int();
-  line.info = value["operations"]["info"].as_int();
-  line.duration_ms = value["duration_ms"].as_int();
-  line.failures = text_map_from_value(value["failures"]);
-  return line;
-}
-
 }  // namespace
 
-Result<Value> read_document(const std::string& path, std::string_view schema) {
+Result<Value> read_document(const std::string& path, const Schema& schema) {
   Result<std::string> text = read_file(path);
   if (!text) return text.error();
   Result<Value> value = parse_json(*text, path);
   if (!value) return value;
-  if (Result<void> valid = validate_form(*value, schema, *text, path); !valid) return valid.error();
+  if (Result<void> valid = validate(*value, schema.text, *text, path); !valid) return valid.error();
   return value;
+}
+
+Result<Value> read_document(const std::string& path, std::string_view schema) {
+  return read_document(path, schema_named(schema));
 }
 
 std::string utc_stamp(std::time_t now) {
@@ -246,7 +207,7 @@ std::optional<std::string> RunFolder::pruned_hash() const {
 }
 
 Result<void> append_index(const std::string& runs, const IndexLine& line) {
-  return append_file_line(runs + "/index.jsonl", index_value(line).to_json());
+  return append_file_line(runs + "/index.jsonl", PlainForm().write(line).to_json());
 }
 
 Result<Index> read_index(const std::string& runs) {
@@ -263,7 +224,7 @@ Result<Index> read_index(const std::string& runs) {
     Result<Value> value = parse_json(line, "");
     Result<void> valid = value ? validate_form(*value, "index", line, "") : value.error();
     if (valid) {
-      index.lines.push_back(index_line(*value));
+      index.lines.push_back(read_json_as<IndexLine>(*value));
     } else {  // ":1:column: what" of the line
       index.warnings.push_back(path + ":" + std::to_string(number) +
                                valid.error().message.substr(2));

@@ -124,7 +124,9 @@ Result<void> append_index(const std::string& runs, const IndexLine& line);
 // Empty where there is no index yet.
 Result<Index> read_index(const std::string& runs);
 
-// A JSON file that must fit the schema of this name.
+struct Schema;
+// A JSON file that must fit the schema, or the one of this name.
+Result<Value> read_document(const std::string& path, const Schema& schema);
 Result<Value> read_document(const std::string& path, std::string_view schema);
 
 }  // namespace assay

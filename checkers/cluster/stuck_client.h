@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "checkers/history/history.h"
+#include "checkers/history/json_fields.h"
 
 namespace assay {
 
@@ -15,23 +16,21 @@ struct StuckClient {
   std::string error;       // the last
   Nanos span;              // for so long before the line, no new program had failed too
   Nanos time = {};         // of the line
-
-  Value to_value() const {
-    return Value::object({{Symbol("node"), node},
-                          {Symbol("kind"), kind},
-                          {Symbol("error"), error},
-                          {Symbol("span"), span.count}});
-  }
 };
+
+inline void fields(JsonFields& f, StuckClient& x) {
+  using enum FieldPresence;
+  f(kAlways, "node", x.node);
+  f(kAlways, "kind", x.kind);
+  f(kAlways, "error", x.error);
+  f(kAlways, "span", x.span, "in ns", RangeForm{0, INT64_MAX});
+}
 
 inline std::vector<StuckClient> stuck_clients(const History& history) {
   std::vector<StuckClient> all;
   for (const auto& [line, position] : history.observations())
     if (line.f.text() == kStuckClientLine)
-      all.push_back({std::string(line.value.text_or("node", "")),
-                     std::string(line.value.text_or("kind", "")),
-                     std::string(line.value.text_or("error", "")),
-                     Nanos{std::max<int64_t>(0, line.value.int_or("span", 0))}, line.time});
+      all.emplace_back(read_json_as<StuckClient>(line.value)).time = line.time;
   return all;
 }
 

@@ -1,6 +1,6 @@
 #include "checkers/history/action_calls.h"
 
-#include "checkers/history/json_fields.h"
+#include "checkers/history/line_fields.h"
 
 namespace assay {
 namespace {
@@ -11,7 +11,7 @@ constexpr std::string_view kActionOutcomes[] = {"done", "failed", "timed-out", "
 
 }  // namespace
 
-static void fields(JsonFields& f, ActionCall& x) {
+void fields(JsonFields& f, ActionCall& x) {
   using enum FieldPresence;
   f(kAlways, "kind", x.kind);
   f(kAlways, "node", x.node);

@@ -3,10 +3,9 @@
 
 namespace assay {
 
-// An observer line: {"name", "script"}.
+// An observer line.
 inline constexpr const char* kEpisodeBegin = "episode-begin";
-// An observer line of --fit-rate: {"asked", "served", "limit"}. The coverage checker has a fact of
-// this name.
+// An observer line of --fit-rate. The coverage checker has a fact of this name.
 inline constexpr const char* kRateLimitLine = "rate-limit";
 // The name of an episode that was not generated.
 inline constexpr const char* kScriptedEpisode = "script";

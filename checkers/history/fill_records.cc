@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <span>
 
-#include "checkers/history/json_fields.h"
+#include "checkers/history/line_fields.h"
 
 namespace assay {
 namespace {
@@ -28,7 +28,7 @@ std::vector<Record> timed_lines(const History& history, std::string_view name) {
 std::string_view to_string(CopyKind kind) { return kCopyKinds[static_cast<size_t>(kind)]; }
 std::string_view to_string(CopyFlaw flaw) { return kCopyFlaws[static_cast<size_t>(flaw)]; }
 
-static void fields(JsonFields& f, FillSize& x) {
+void fields(JsonFields& f, FillSize& x) {
   using enum FieldPresence;
   f(kAlways, "keys", x.keys);
   f(kAlways, "bytes", x.bytes);
@@ -38,7 +38,7 @@ static void fields(JsonFields& f, FillSize& x) {
   f(kAlways, "backups", x.backups);
 }
 
-static void fields(JsonFields& f, FillError& x) {
+void fields(JsonFields& f, FillError& x) {
   using enum FieldPresence;
   f(kAlways, "f", x.f);
   f(kAlways, "node", x.node);
@@ -60,7 +60,7 @@ static void fields(JsonFields& f, CopyStep& x) {
   f(FieldPresence::kAlways, "text", x.text);
 }
 
-static void fields(JsonFields& f, CopyCheck& x) {
+void fields(JsonFields& f, CopyCheck& x) {
   using enum FieldPresence;
   f(kAlways, "kind", x.kind, "", named_form<CopyKind>(kCopyKinds, CopyKind::kKeys));
   f(kAlways, "name", x.name);

@@ -66,8 +66,10 @@ class Validator {
     if (keyword == "minItems" || keyword == "maxItems") return check_size(keyword, rule, document);
     if (keyword == "minimum" || keyword == "maximum") return check_bound(keyword, rule, document);
     if (keyword == "anyOf") return check_any(rule, document);
+    if (keyword == "allOf") return check_all(rule, document);
+    if (keyword == "if") return check(rule, document) ? std::nullopt : check(schema["then"], document);
     if (keyword == "$ref") return check(resolve(rule.as_text()), document);
-    constexpr std::string_view kNotes[] = {"$schema", "$id", "$defs", "title", "description"};
+    constexpr std::string_view kNotes[] = {"$schema", "$id", "$defs", "title", "description", "then"};
     ASSAY_CHECK(std::find(std::begin(kNotes), std::end(kNotes), keyword) != std::end(kNotes),
                 "the validator does not know the keyword %.*s", static_cast<int>(keyword.size()),
                 keyword.data());
@@ -153,6 +155,12 @@ class Validator {
     if (!number || (least ? value >= bound : value <= bound)) return std::nullopt;
     return wrong((least ? "expected at least " : "expected at most ") + rule.to_json() + ", found " +
                  shown(document));
+  }
+
+  Found check_all(const Value& rules, const Value& document) {
+    for (const Value& rule : rules.as_array())
+      if (Found found = check(rule, document)) return found;
+    return std::nullopt;
   }
 
   Found check_any(const Value& rules, const Value& document) {

@@ -83,7 +83,7 @@ struct Op {
 namespace f {
 inline const Symbol read{"read"}, write{"write"}, cas{"cas"}, delete_{"delete"}, add{"add"},
     append{"append"}, txn{"txn"}, watch{"watch"};
-inline const Symbol list_txn{"list-txn"}, register_txn{"register-txn"};  // see vocabulary.h
+inline const Symbol list_txn{"list-txn"}, register_txn{"register-txn"};  // see the schema
 inline const Symbol status{"status"}, exit{"exit"}, log{"log"}, clock{"clock"}, host{"host"};  // the observer's
 }  // namespace f
 

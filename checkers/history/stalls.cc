@@ -4,29 +4,29 @@
 #include <map>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/line_fields.h"
 
 namespace assay {
 
+void fields(JsonFields& f, RecordedStall& x) {
+  using enum FieldPresence;
+  f(kAlways, "node", x.node);
+  f(kAlways, "function", x.function);
+  f(kAlways, "offset", x.offset, "in bytes from the function's entry");
+  f(kAlways, "for", x.span, "in ns", RangeForm{0, seconds(3600).count});
+  f(kAlways, "rare", x.is_rare);
+}
+
 Value stall_to_value(Symbol node, const ThreadStall& stall) {
-  return Value::object({{Symbol("node"), node},
-                        {Symbol("function"), stall.function},
-                        {Symbol("offset"), stall.offset},
-                        {Symbol("for"), stall.span.count},
-                        {Symbol("rare"), stall.is_rare}});
+  return PlainForm().write(RecordedStall{stall, node});
 }
 
 std::vector<RecordedStall> thread_stalls(const History& history) {
   const Symbol wanted(kStallLine);
   std::vector<RecordedStall> stalls;
-  for (const Observation& line : history.observations()) {
-    if (line.op.f != wanted) continue;
-    const Value& value = line.op.value;
-    const Nanos span = std::clamp(Nanos{value.int_or("for", 0)}, Nanos{}, seconds(3600));
-    stalls.push_back({{std::string(value.text_or("function", "")), value.int_or("offset", 0), span,
-                       value.bool_or("rare", false)},
-                      Symbol(value.text_or("node", "")),
-                      line.op.time});
-  }
+  for (const auto& [line, position] : history.observations())
+    if (line.f == wanted)
+      stalls.emplace_back(read_json_as<RecordedStall>(line.value)).time = line.time;
   if (stalls.empty()) return stalls;
   for (const FaultInterval& fault : fault_intervals(history))
     for (RecordedStall& stall : stalls)

@@ -1,5 +1,4 @@
-// The observer's line at the beginning of each thread stall:
-//   stall   {"node","function","offset","for","rare"}   as in ThreadStall; "for" is in ns
+// The observer's line at the beginning of each thread stall.
 #pragma once
 
 #include <vector>

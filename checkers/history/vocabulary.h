@@ -1,74 +1,8 @@
 // Vocabulary: the words that the nemesis, the observer and the header use in a history, and their
 // typed readers. Writers (nemesis, observer, plan) and readers (checkers, reports) meet only here.
+// `assay schema history-line` and `history-header` describe the lines and their fields.
 //
-// Nemesis. A fault kind K ("partition", "pause", "kill", "delay") has two operations: `start-K` and
-// `stop-K`, each an invocation and a completion under process "nemesis", both of type info, paired
-// by f. A start that found nothing to do, and a stop with nothing in force, complete as well.
-//   invocation value   {"shape": "halves"}                        what was asked
-//                      {"node"} or {"victims": [node …]}          of a stop: heals these alone;
-//                                                                 without it all of the kind
-//   completion value   {"shape", "victims": [node …], "cut": [[from, to] …] (directed),
-//                       "delayed": [[from, to] …] (directed), "faulty": [[from, to] …] (directed),
-//                       "installed": bool, "bit": bool, "healed": bool (of a stop),
-//                       "evidence": "text for people", "error": "why not",
-//                       "members": [node …] (of a membership change: all that are not out)}
 // The certain interval of a fault: from the completion of its start to the invocation of its stop.
-//
-// Observer lines (process "observer", type info), value:
-//   status  {"node","role","term","leader","commit","applied","chain","at"}; an unreachable node
-//           gives {"node","role":"down","why":"refused|timeout|…"}. "voters": [node …], of its group;
-//           the roles "learner" and "spare" do not vote
-//   chain   {"node","from","hashes":["…", …]}  at the end: hash after index from, from+1, …
-//   exit    {"node","code","signal","expected": bool}   expected: the nemesis or the end did it
-//           "planned": true if the node exited on purpose, for its supervisor to restart it
-//   start   {"node"}                                    the node's process was started
-//   log     {"node","line","finding"}   finding: "" or a word such as "panic", "corruption"
-//   host    {"stall","steal","fsync"}   ns: longest gap of the driver's own scheduling since the
-//           last such line (it ended at this line's time), CPU stolen, one fsync of the run folder
-//   usage   {"node","pid","cpu","memory"}  ns of CPU and resident bytes of a daemon's process group
-//           {"driver","clients","cores"}   ns of CPU of the driver's loop and of client programs;
-//                                          cores: of its machine, if the nodes run there too
-//   phase   {"phase": "load|heal|recovery|final|end", "why"}      from here on; why: of an end that
-//                                                                 came early
-//   proof   {"checker","key","index","at"}  --fail-fast: the lines up to this index, of this time, are
-//                                           proven invalid, and the load ends here
-//   action, unchecked                   see action_calls.h and unchecked.h
-// In a simulation also:
-//   invariant  {"name","node","text"}   the first of the store's invariants that was violated
-//   role       {"node","role","term"}   with sim.trace: a node's role or term changed
-//   message    {"from","to","type","detail","sent","delivered": bool,"fault"}   with sim.trace: it
-//              arrived or was lost now; fault: "", "cut", "dropped", "delayed", "duplicated", "reordered"
-// Client invocations after the heal carry extra {"phase":"recovery"} or {"phase":"final"}.
-//
-// Client operations on many keys:
-//   list  key = a prefix; ok value [[key, value, revision] ...]: the live keys, read at one instant
-//   txn   value [["w", key, value] ...] (null: delete), all or none; extra "guards" [[key, token] ...]
-//         (token 0: absent) that must all hold. ok: `revision` = `at` = revision of the change; where
-//         each key has a token of its own, extra "revisions" [[key, token] ...] instead
-//   list-txn      value [["append", key, element] or ["r", key, null] ...], in one transaction at the
-//                 claimed isolation level; ok value: the same, with the list that each read found
-//   register-txn  the same with ["w", key, value], and the value or null that each read found
-// Further extra fields of client operations:
-//   intent   a name, unique in the run: all operations of one read-decide-write loop carry it
-//   sets     of an object write: the field that its author means to change
-//   fence    of a write to a protected object: the fence number of the lock that is held
-//   stale    true, of a read: need not be of the latest state
-//   gives_up true, of the operation after which its intent is abandoned, should it be refused
-//   session  who reads, where that is not the process
-//
-// Header members beside those of HistoryHeader:
-//   protocol    how the clients reach the store, for people
-//   backend     "sim": the run was simulated
-//   invariants  true: the simulator checked the store's invariants
-//   open_loop   true: late operations were sent late instead of being skipped
-//   token_kind  what the tokens are, in the target's word: "revision", "key-version"
-//   claims      {"read":"linearizable|sequential|stale","quorum-reads":true,"guarded-write":true,
-//               "durable":"sync","isolation":"serializable","failover":false, …}
-//   thresholds  K17's counters by name -> number, where the spec sets its own
-//   own_faults  kinds that are the store's own: seen by commands of the store, and what they do to
-//               operations is the store's matter
-//   fault_traits  kind -> its traits (fault_traits.h), for every fault that the run can inject
-//   timing      {"election_timeout_min","op_timeout","lead_in","load","recovery"}  ns
 #pragma once
 
 #include <optional>

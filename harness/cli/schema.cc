@@ -1,11 +1,14 @@
 #include "results/schema.h"
 
+#include <algorithm>
 #include <cstdio>
 
 #include "checkers/history/json_text.h"
 #include "harness/build_commit.h"
 #include "harness/cli/verbs.h"
 #include "harness/suite/planning/profile.h"
+#include "harness/suite/recording/night_state.h"
+#include "harness/suite/recording/records.h"
 #include "targets/adapters/exec/description_schema.h"
 #include "targets/backends/process/ssh/hosts.h"
 
@@ -24,11 +27,12 @@ int schema_verb(const std::string& name) {
     std::printf("%s\n", std::string(profile_schema()).c_str());
     return kExitValid;
   }
-  const Schema* schema = find_schema(name);
-  if (!schema) {
+  std::vector<Schema> schemas = all_schemas();
+  schemas.insert(schemas.end(), {request_schema(), night_state_schema()});
+  const auto schema = std::ranges::find(schemas, name, &Schema::name);
+  if (schema == schemas.end()) {
     std::string known;
-    for (const Schema& s : all_schemas())
-      known += (known.empty() ? "" : ", ") + std::string(s.name);
+    for (const Schema& s : schemas) known += (known.empty() ? "" : ", ") + std::string(s.name);
     return fail(
         input_error("unknown schema \"" + name + "\": expected one of " + known + ", target, hosts, profile"));
   }

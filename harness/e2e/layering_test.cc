@@ -338,8 +338,10 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"harness/suite/compare/finished_runs.cc", {"rate"}},
       {"harness/suite/compare/plan_comparison.cc", {"rate"}},
       {"results/performance.cc", {"rate"}},
-      {"results/schemas.cc", {"rate"}},
+      {"harness/suite/recording/request_json.cc", {"rate"}},
       {"results/report/comparison_page.cc", {"rate"}},
+      // The observer's lines of these names.
+      {"results/history_schema.cc", {"clock", "stall"}},
       // A stall of the driver's host.
       {"checkers/history/vocabulary.cc", {"stall"}},
       {"harness/oracle/flawed_store.cc", {"stall"}},

@@ -175,7 +175,7 @@ void SecondOpinion::blame_client(const Op& completion, Symbol kind, Nanos since)
       std::string(completion.node.text()), std::string(kind.text()),
       fmt::format("{}{}{:.200}", error.cls.text(), error.text.empty() ? "" : ": ", error.text),
       loop_.now() - since};
-  recorder_.observe(Symbol(kStuckClientLine), stuck.to_value());
+  recorder_.observe(Symbol(kStuckClientLine), PlainForm().write(stuck));
 }
 
 void SecondOpinion::replace_programs() {

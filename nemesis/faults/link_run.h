@@ -8,7 +8,7 @@ namespace assay {
 
 struct LinkActions {
   std::string kind;
-  const char* links_name;  // what a start's completion calls the links (vocabulary.h)
+  const char* links_name;  // what a start's completion calls the links
   std::function<void(const Op& start, const std::vector<Cut>&, Callback<Effect>)> strike;
   std::function<void(Callback<Effect>)> restore;
   const char* default_shape = "one";  // "all" is every link

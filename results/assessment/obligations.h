@@ -39,7 +39,7 @@ struct Obligations {
 // read.
 inline constexpr const char* kAuditingWorkloads = "auditing_workloads";
 
-// From a history's header (checkers/history/vocabulary.h). One that says nothing claims all that
+// From a history's header. One that says nothing claims all that
 // the bundled store does.
 Obligations obligations_of(const Value& header, std::vector<std::string> token_kinds = {});
 

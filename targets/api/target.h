@@ -127,7 +127,7 @@ class Target {
 
   virtual void open_client(Loop& loop, const NodeInfo& node,
                            Callback<std::unique_ptr<Client>> done) = 0;
-  // A status sample as vocabulary.h says (without "node"); an Error's message says why there is
+  // A status sample as the schema says (without "node"); an Error's message says why there is
   // none. Gives up by itself after a second.
   virtual void status(Loop& loop, const NodeInfo& node, Callback<Value> done) = 0;
   // Hashes over the last `count` applied entries: {"from", "hashes"}; null where it has none.

@@ -8,9 +8,10 @@
 #include "checkers/history/json_text.h"
 #include "harness/suite/planning/purpose.h"
 #include "results/files.h"
-#include "results/json_lists.h"
 #include "results/report/markup.h"
+#include "results/schema.h"
 #include "results/store.h"
+#include "results/stored_forms.h"
 
 namespace assay {
 namespace {
@@ -18,16 +19,42 @@ namespace {
 constexpr const char *kSituations = "situations", *kTestCases = "test cases";
 constexpr size_t kFailuresKept = 8;  // each costs every night a run
 
-Result<NightState> parse_night_state(const std::string& path) {
-  const auto document = read_document(path, "state");
-  if (!document) return document.error();
-  NightState state{.coverage = spaces_from_value((*document)["coverage"])};
-  for (const Value& item : items_in((*document)["failures"])) {
-    state.failures.push_back({std::string(item.text_or("fingerprint", ""))});
-    const auto parsed =
-        parse_spec(item["spec"].to_json(), path + ", in a run file", state.failures.back().spec);
-    if (!parsed) return parsed.error();
+// A file with more failures is refused.
+template <class Item>
+struct FailuresForm : ListForm<Item> {
+  Value schema(const auto& list) const {
+    return with_first_field(ListForm<Item>::schema(list), "maxItems", 100);
   }
+};
+
+// `read_spec` takes a stored spec, because its errors need a message.
+auto state_form(const std::function<void(const Value&, TestSpec&)>& read_spec = {}) {
+  using enum FieldPresence;
+  const RecordForm failure{[read_spec](JsonFields& f, NightState::Failure& x) {
+    f(kRequired, "fingerprint", x.fingerprint);
+    f.through(
+        kRequired, "spec", [&] { return spec_to_value(x.spec); },
+        [&](const Value& stored) { read_spec(stored, x.spec); }, "",
+        described_as(R"({"type": "object"})"));
+  }};
+  return RecordForm{[failure](JsonFields& f, NightState& x) {
+    add_format(f, "assay-state");
+    f(kRequired, "coverage", x.coverage, "by space, how often each item was covered", kSpacesForm);
+    f(kRequired, "failures", x.failures, "the most recently seen first",
+      FailuresForm<decltype(failure)>{{failure}});
+  }};
+}
+
+Result<NightState> parse_night_state(const std::string& path) {
+  const auto document = read_document(path, night_state_schema());
+  if (!document) return document.error();
+  NightState state;
+  Result<void> parsed;
+  const auto read_spec = [&](const Value& stored, TestSpec& spec) {
+    if (parsed) parsed = parse_spec(stored.to_json(), path + ", in a run file", spec);
+  };
+  state_form(read_spec).read(*document, state);
+  if (!parsed) return parsed.error();
   return state;
 }
 
@@ -55,6 +82,13 @@ CoveredSpaces covered_in(const Certificate& night) {
 }
 
 }  // namespace
+
+const Schema& night_state_schema() {
+  static const std::string text =
+      schema_document("What earlier nights covered and found", state_form().schema(NightState()));
+  static const Schema schema{"state", "the file of --state", text};
+  return schema;
+}
 
 std::map<std::string, int64_t> NightState::test_cases() const {
   return CoveredSpaces(coverage)[kTestCases];
@@ -158,16 +192,7 @@ Result<void> update_night_state(const std::string& path,
   std::error_code ignored;
   NightState state = read_night_state(std::filesystem::exists(path, ignored) ? path : "", console);
   change(state);
-  const auto failure_value = [](const NightState::Failure& failure) {
-    return Value::object({{Symbol("fingerprint"), failure.fingerprint},
-                          {Symbol("spec"), spec_to_value(failure.spec)}});
-  };
-  return write_file(path,
-                    pretty_json(Value::object(
-                        {{Symbol("format"), "assay-state"},
-                         {Symbol("version"), 1},
-                         {Symbol("coverage"), spaces_to_value(state.coverage)},
-                         {Symbol("failures"), list_to_value(state.failures, failure_value)}})));
+  return write_file(path, pretty_json(state_form().write(state)));
 }
 
 }  // namespace assay

@@ -31,6 +31,9 @@ struct NightState {
   std::vector<SuiteCell> repeats(const CertifyRequest& request, Console& console) const;
 };
 
+struct Schema;
+const Schema& night_state_schema();
+
 // Empty for an empty path. A missing or damaged file gets a warning, and a damaged one is kept as
 // PATH.damaged.
 NightState read_night_state(const std::string& path, Console& console);

@@ -15,8 +15,6 @@
 #include "harness/plan/upgrade.h"
 #include "harness/suite/released/legacy_profile.h"
 #include "harness/suite/recording/seal.h"
-#include "results/text_map.h"
-#include "results/json_lists.h"
 #include "results/files.h"
 #include "results/schema.h"
 #include "results/store.h"
@@ -254,65 +252,6 @@ Result<Records> read_records(const std::string& folder) {
   return records;
 }
 
-Value request_to_value(const CertifyRequest& request) {
-  Value::Object members{{Symbol("format"), Value("assay-certify")},
-                        {Symbol("version"), Value(1)},
-                        {Symbol("target"), Value(request.target)},
-                        {Symbol("settings"), text_map_to_value(request.settings)},
-                        {Symbol("profile"), Value(request.profile.name)},
-                        {Symbol("contract"), Value(request.contract)},
-                        {Symbol("seed"), Value(static_cast<int64_t>(request.seed))},
-                        {Symbol("shard"), Value(request.shard)},
-                        {Symbol("shards"), Value(request.shards)},
-                        {Symbol("time_limit"), Value(request.time_limit.count)}};
-  if (request.backend != BackendKind::kProcess) members.emplace_back(Symbol("backend"), Value(name_of(request.backend)));
-  if (!request.label.empty()) members.emplace_back(Symbol("label"), Value(request.label));
-  if (!request.cases.empty()) members.emplace_back(Symbol("cases"), list_to_value(request.cases));
-  if (request.no_pack) members.emplace_back(Symbol("no_pack"), Value(true));
-  if (request.no_trace) members.emplace_back(Symbol("no_trace"), Value(true));
-  if (!request.net.empty()) members.emplace_back(Symbol("net"), Value(request.net));
-  if (!request.hosts.empty()) members.emplace_back(Symbol("hosts"), Value(request.hosts));
-  if (request.nodes) members.emplace_back(Symbol("nodes"), Value(*request.nodes));
-  if (!request.profile.is_legacy()) members.emplace_back(Symbol("profile_hash"), Value(hash_text(request.profile.text)));
-  if (const auto& texts = request.requirements; !texts.empty())
-    members.emplace_back(Symbol("require"), Value::array(Value::Array(texts.begin(), texts.end())));
-  const auto rules = request.planning == Planning::kToday ? CertificateRules::kInventory : CertificateRules::kObligations;
-  if (request.planning != Planning::kSecondRelease) members.emplace_back(Symbol("rules"), Value(static_cast<int>(rules)));
-  if (!request.allow_untested.empty())
-    members.emplace_back(Symbol("allow_untested"), list_to_value(request.allow_untested, required_fault_name));
-  members.emplace_back(Symbol("timing"), text_map_to_value(request.timing));
-  members.emplace_back(Symbol("unavailable_faults"), text_map_to_value(request.unavailable_faults));
-  return Value::object(std::move(members));
-}
-
-CertifyRequest request_from_value(const Value& value) {
-  CertifyRequest request;
-  request.target = value.text_or("target", "");
-  request.profile.name = value.text_or("profile", "quick");
-  request.contract = value.text_or("contract", "strong");
-  if (value["backend"] == Value("sim")) request.backend = BackendKind::kSim;
-  request.label = value.text_or("label", "");
-  request.cases = texts_in(value["cases"]);
-  request.net = value.text_or("net", "");
-  request.no_pack = value.bool_or("no_pack", false);
-  request.no_trace = value.bool_or("no_trace", false);
-  request.hosts = value.text_or("hosts", "");
-  request.seed = static_cast<uint64_t>(value.int_or("seed", 0));
-  request.shard = static_cast<int>(value.int_or("shard", 1));
-  request.shards = static_cast<int>(value.int_or("shards", 1));
-  request.time_limit = Nanos{value.int_or("time_limit", 0)};
-  if (value["nodes"].is_int()) request.nodes = static_cast<int>(value["nodes"].as_int());
-  request.settings = text_map_from_value(value["settings"]);
-  request.requirements = requirement_texts(value);
-  if (value.int_or("rules", 0) < static_cast<int>(CertificateRules::kInventory))
-    request.planning = value["rules"].is_null() ? Planning::kSecondRelease : Planning::kFourthRelease;
-  for (const std::string& name : texts_in(value["allow_untested"]))
-    if (const auto fault = parse_required_fault(name)) request.allow_untested.insert(*fault);
-  request.timing = text_map_from_value(value["timing"]);
-  request.unavailable_faults = text_map_from_value(value["unavailable_faults"]);
-  return request;
-}
-
 Result<void> write_request(const std::string& folder, const CertifyRequest& request) {
   if (!request.profile.is_legacy())
     if (auto written = write_file(folder + "/profile.json", request.profile.text); !written) return written;
@@ -321,7 +260,7 @@ Result<void> write_request(const std::string& folder, const CertifyRequest& requ
 
 Result<CertifyRequest> read_request(const std::string& folder) {
   const std::string path = folder + "/certify.json";
-  auto value = read_document(path, "certify");
+  auto value = read_document(path, request_schema());
   if (!value) return value.error();
   CertifyRequest request = request_from_value(*value);
   if (request.shard > request.shards)

@@ -83,6 +83,8 @@ Result<Certificate> read_certificate(const std::string& path);
 Result<void> write_certificate(const std::string& folder, const Certificate& certificate);
 
 // The file form of a request.
+struct Schema;
+const Schema& request_schema();
 Value request_to_value(const CertifyRequest& request);
 CertifyRequest request_from_value(const Value& value);  // of the schema's form
 

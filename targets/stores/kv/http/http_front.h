@@ -68,7 +68,7 @@ struct Member {
   std::vector<std::string> client_urls;
 };
 
-// What the harness's observer samples (checkers/history/vocabulary.h).
+// What the harness's observer samples (see `assay schema history-line`).
 struct NodeStatus {
   std::string_view role;  // static text: "leader", "follower", …
   uint64_t term = 0;
