@@ -210,7 +210,9 @@ Op Rig::ask(std::unique_ptr<Client>& client, const Op& op) {
 Op Rig::ask_until_ok(std::unique_ptr<Client>& client, const Op& op, Nanos patience) {
   const Nanos limit = loop_.now() + patience;
   Op done = ask(client, op);
-  while (done.type != OpType::kOk && loop_.now() < limit && !stopped()) {
+  // A program that has crashed would do so again, and only the first error says why.
+  const auto has_crashed = [&] { return done.error && done.error->cls == Symbol("client-ended"); };
+  while (done.type != OpType::kOk && !has_crashed() && loop_.now() < limit && !stopped()) {
     await([] { return false; }, milliseconds(50));
     done = ask(client, op);
   }

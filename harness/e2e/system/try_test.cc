@@ -134,6 +134,16 @@ def perform(connection, request, send=perform):
   EXPECT_NE(step_of(ended.json(), "not tried", "64-bit"), "") << ended.out;
 }
 
+TEST_F(Try, AMissingMethodIsNamed) {
+  ASSAY_SKIP_IF(prerequisites::missing_program("python3"));
+  ASSERT_EQ(e2e::run(assay({"init", folder()})).code, 0);
+  std::string text = text_of_file(folder() + "/example.json");
+  std::ofstream(folder() + "/example.json") << text.insert(text.find(R"("read", )"), R"("list", )");
+  const Ended ended = try_target(folder() + "/example.json");
+  EXPECT_EQ(ended.code, 1) << ended.err;
+  EXPECT_NE(step_of(ended.json(), "wrong", "no attribute 'list_keys'"), "") << ended.out;
+}
+
 TEST_F(Try, AStoreThatKeepsATokenIsToldTheClaim) {
   ASSAY_SKIP_IF(prerequisites::missing_program("python3"));
   ASSERT_EQ(e2e::run(assay({"init", folder()})).code, 0);

@@ -67,6 +67,18 @@ class ExecClientTest : public testing::Test {
   std::shared_ptr<Complaints> complaints_ = std::make_shared<Complaints>();
 };
 
+// The last events of the old program's pipes can wake up the wait for the new one's.
+TEST_F(ExecClientTest, AProgramThatReplacesACrashedOneIsHeardOnItsPipe) {
+  const std::vector<std::string> crashing{
+      "sh", "-c", R"(read a; sleep 0.01; echo '{"id":1,"type":"ok","value":1}' >&4; read b; exit 1)"};
+  auto current = client(crashing);
+  for (int i = 0; i < 30; ++i) {
+    ASSERT_EQ(read(*current).type, OpType::kOk) << i;
+    ASSERT_EQ(read(*current).type, OpType::kInfo) << i;
+    current = client(crashing);
+  }
+}
+
 TEST_F(ExecClientTest, AnswersAreCompletions) {
   const auto client = in_mode("answer");
   for (int i = 0; i < 3; ++i) {

@@ -96,10 +96,14 @@ struct Program::State : std::enable_shared_from_this<Program::State> {
                         });
   }
 
+  int pipe_events() {
+    pollfd wanted{.fd = responses.native_handle(), .events = POLLIN};
+    return ::poll(&wanted, 1, 0) > 0 ? wanted.revents : 0;
+  }
+
   // Looks at the pipe itself, because handlers do not run in the order of the program's writes.
   bool uses_pipe() {
-    pollfd wanted{.fd = responses.native_handle(), .events = POLLIN};
-    if (channel == ResponseChannel::kNotKnown && ::poll(&wanted, 1, 0) > 0 && (wanted.revents & POLLIN) != 0) {
+    if (channel == ResponseChannel::kNotKnown && (pipe_events() & POLLIN) != 0) {
       channel = ResponseChannel::kPipe;
       if (!partial.empty()) complain(std::exchange(partial, {}));
       read_responses();
@@ -107,9 +111,11 @@ struct Program::State : std::enable_shared_from_this<Program::State> {
     return channel == ResponseChannel::kPipe;
   }
 
+  // A late event of a descriptor that has been closed can end the wait too.
   void await_pipe() {
-    responses.async_wait(Stream::wait_read, [self = shared_from_this()](const error_code&) {
-      if (!self->closed) self->uses_pipe();
+    responses.async_wait(Stream::wait_read, [self = shared_from_this()](const error_code& error) {
+      if (self->closed || self->uses_pipe() || error) return;
+      if (self->channel == ResponseChannel::kNotKnown && self->pipe_events() != POLLHUP) self->await_pipe();
     });
   }
 
