@@ -135,8 +135,21 @@ TEST_F(ExecRun, TheServerRunsAsItsUser) {
   EXPECT_EQ(text_of_file(scratch_.path() + "/results/runs/latest/nodes/n1/mystore.log"), "nobody\n");
 }
 
+TEST_F(ExecRun, ASuiteWarnsIfNoFileOfTheStoresCodeHasFunctions) {
+  const auto plan = [&](const std::string& code) {
+    const std::string file = scratch_.path() + "/mystore.json";
+    describe(speaking("client"), R"(, "env": {"PATH": ")" + bin_dir() + R"(:/bin"})");
+    std::string text = text_of_file(file);
+    std::ofstream(file) << text.insert(text.find(R"("durable")"), R"("code": [)" + code + "], ");
+    return e2e::run(assay({"certify", file, "--plan"})).err;
+  };
+  EXPECT_THAT(plan(R"("zcat")"), HasSubstr("warning: claims.code: /bin/zcat is a script"));
+  for (const char* code : {R"("zcat", "exec-rehearsal")", R"("zcat", "libstore.so*")"})
+    EXPECT_THAT(plan(code), testing::Not(HasSubstr("claims.code"))) << code;
+}
+
 TEST_F(ExecRun, ACertificateNamesTheStoresVersionAndDefaults) {
-  describe(speaking("client"), R"(, "store_version": ["echo", "mystore 1.2\nmore"], "options": {"level": {"default": "3"}})");
+  describe(speaking("client"), R"(, "env": {"BUILD": "mystore 1.2\nmore"}, "store_version": ["printenv", "BUILD"], "options": {"level": {"default": "3"}})");
   TestSpec spec;
   spec.target = scratch_.path() + "/mystore.json";
   Certificate certificate;

@@ -7,6 +7,7 @@
 
 #include "checkers/affected_nodes.h"
 #include "checkers/episode_context.h"
+#include "checkers/history/fault_traits.h"
 #include "checkers/history/fill_records.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/topology.h"
@@ -45,6 +46,11 @@ const FaultInterval* telling_fault(const Report& report, const Symptom& symptom,
   const auto is_involved = [&](Symbol node) {
     return extent.nodes.empty() || std::ranges::count(extent.nodes, node.text()) > 0;
   };
+  // The fault under which an action ran tells more than the action.
+  const auto is_interrupted = [&](const FaultInterval& action, const FaultInterval* fault) {
+    return fault != nullptr && fault->healed_at > action.asked &&
+           traits_of(report.history.header(), action.kind).action;
+  };
   std::vector<const FaultInterval*> meanwhile;
   const FaultInterval* earlier = nullptr;
   for (const FaultInterval& fault : report.digest.intervals) {
@@ -52,7 +58,8 @@ const FaultInterval* telling_fault(const Report& report, const Symptom& symptom,
     if (fault.kind == symptom.part) continue;  // the title names that action already
     if (fault.healed_at >= extent.begin && symptom.harm != Harm::kCrash)
       meanwhile.push_back(&fault);
-    else if (std::ranges::any_of(affected_nodes(fault), is_involved))
+    else if (std::ranges::any_of(affected_nodes(fault), is_involved) &&
+             !is_interrupted(fault, earlier))
       earlier = &fault;
   }
   if (meanwhile.empty()) return symptom.harm == Harm::kRestore ? nullptr : earlier;

@@ -5,6 +5,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/test_history.h"
 #include "results/failure_summary.h"
+#include "results/report/failure_story.h"
 #include "results/report/html.h"
 #include "results/report/markdown.h"
 #include "results/report/text.h"
@@ -83,6 +84,26 @@ TEST(FindingContext, EveryFormNamesTheEpisodeAndTheFingerprintStays) {
     EXPECT_THAT(page, HasSubstr("n2 was killed 40 ms into "));
   for (const std::string& page : {text_report(report, {.width = 20}), markdown_report(report)})
     EXPECT_THAT(page, HasSubstr(R"("script": [{"nemesis":"migrate+kill"}])"));
+}
+
+TEST(FindingContext, ACrashFollowsTheFaultUnderWhichAnActionRan) {
+  const auto headline = [](int healed_ms) {
+    const char* on_n3 = R"("victims":["n3"],"bit":true)";
+    const std::string heal = injects(healed_ms, "stop-pause", "{}", R"("healed":true)");
+    const std::string action = injects(1100, "start-migrate", "{}", on_n3);
+    const History history =
+        history_of(injects(1000, "start-pause", "{}", on_n3) +
+                       (healed_ms < 1100 ? heal + action : action + heal) + crashes(2000, 1),
+                   R"({"nodes":["n1","n2","n3"],
+                       "fault_traits":{"migrate":{"effect":"other","action":{}}}})");
+    const Verdict verdict = *check_history(history, {"node-exits"}, {});
+    const RunInfo info;
+    const RunEvidence run = evidence_of(verdict);
+    return report::story_of(Report(history, verdict, info), group_failures({&run, 1}, {}).at(0))
+        .after;
+  };
+  EXPECT_EQ(headline(1200), " after n3 was paused");
+  EXPECT_EQ(headline(1050), " after `migrate` ran on n3");
 }
 
 TEST(FindingContext, EachCrashHasOnlyTheFaultsBeforeIt) {

@@ -48,10 +48,13 @@ Version numbers_at_start(std::string_view word) {
 }  // namespace
 
 Result<std::string> printed_version(const CommandSpec& command) {
-  const std::string question = fmt::format("version {} {}", command.argv, command.view.image);
+  if (command.argv.empty()) return environment_error("no program specified");
+  const std::string question =
+      fmt::format("version {} {} {}", command.argv, command.env, command.view.image);
   return once_per_suite(question, [&]() -> Result<std::string> {
     const auto ran = command.view.image.empty()
-                         ? agent::run_tool(command.argv, {}, kVersionTimeoutMs)
+                         ? agent::run_child({.argv = command.argv, .env = command.env},
+                                            command.argv[0], kVersionTimeoutMs)
                          : run_in_image(command);
     if (!ran) return ran.error();
     const std::string& text = ran->out.empty() ? ran->err : ran->out;

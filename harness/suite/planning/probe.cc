@@ -64,6 +64,30 @@ std::string why_no_breakpoints(const Plan& plan) {
   return why + "; if the store's code is in other files, name them in claims.code";
 }
 
+// A script may run other files of these names, so this is only a warning.
+void warn_of_stripped_code(const Plan& plan, Console& console) {
+  if (!plan.starts_nodes || !plan.hosts.empty()) return;
+  const auto daemon = plan.target->daemons()->daemon(plan.layout, plan.layout.nodes[0]);
+  if (!daemon || !daemon->view.image.empty()) return;
+  const auto path = daemon->env.find("PATH");
+  std::string why;
+  for (const Claims claims = plan.target->claims(); const std::string& name : claims.code) {
+    const std::string file =
+        name.starts_with('/')
+            ? name
+            : agent::find_tool(name, path == daemon->env.end() ? "" : path->second);
+    if (access(file.c_str(), R_OK) != 0) return;
+    const auto code = agent::read_program_code(file, file);
+    if (code) return;
+    why = code.error().message;
+  }
+  if (!why.empty())
+    console.error(
+        fmt::format("warning: claims.code: {}. If the nodes run this file, thread stalls will be "
+                    "VACUOUS: add a debug file, or remove the claim",
+                    why));
+}
+
 }  // namespace
 
 Result<void> turn_off_tracing(CertifyRequest& request, const std::string& why) {
@@ -106,6 +130,7 @@ Result<void> probe_machines(CertifyRequest& request, Console& console) {
   const Nemesis& stalls = standard_nemesis(FaultEffect::kThreadStall);
   if (const std::string why = why_no_breakpoints(*plan); !why.empty())
     request.unavailable_faults.emplace(stalls.kind(), why);
+  if (!request.no_trace) warn_of_stripped_code(*plan, console);
   return request.no_trace ? turn_off_tracing(request, "--no-trace turns it off") : Result<void>();
 }
 

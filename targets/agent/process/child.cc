@@ -138,8 +138,9 @@ Result<pid_t> spawn(const ChildSpec& spec) {
     if (spec.argv.empty() || spec.argv[0].empty()) return environment_error("no program specified");
     const bool is_path = spec.argv[0].find('/') != std::string::npos;
     child.program = !spec.program.empty() ? spec.program : is_path ? spec.argv[0] : find_tool(spec.argv[0]);
+    const char* own_path = spec.env.contains("PATH") ? R"( (Assay's own: give the full path, because "env" is only passed on))" : "";
     if (child.program.empty())
-      return environment_error("cannot run " + spec.argv[0] + ": not found in PATH" + hint);
+      return environment_error("cannot run " + spec.argv[0] + ": not found in PATH" + own_path + hint);
   }
   if (!spec.user.empty()) {
     auto account = find_account(spec.user);
@@ -205,10 +206,10 @@ std::string describe(const ExitStatus& exit) {
          (name ? std::string(" (") + name + ")" : "");
 }
 
-std::string find_tool(const std::string& name) {
+std::string find_tool(const std::string& name, const std::string& first) {
   const char* path = getenv("PATH");
   const std::string folders =
-      std::string(path != nullptr ? path : "") + ":/usr/sbin:/sbin:/usr/bin:/bin";
+      first + ":" + (path != nullptr ? path : "") + ":/usr/sbin:/sbin:/usr/bin:/bin";
   for (size_t start = 0, end = 0; end != std::string::npos; start = end + 1) {
     end = folders.find(':', start);
     const std::string folder = folders.substr(start, end - start);

@@ -55,9 +55,9 @@ struct ExitStatus {
 ExitStatus exit_status(int wait_status);       // from waitpid(2)
 std::string describe(const ExitStatus& exit);  // "exited with 3", "killed by signal 9 (Killed)"
 
-// A file in PATH, then in /usr/sbin, /sbin, /usr/bin and /bin (an ordinary user's PATH lacks some
-// of them); empty when it is nowhere.
-std::string find_tool(const std::string& name);
+// A file in the folders of `first`, in PATH, then in /usr/sbin, /sbin, /usr/bin and /bin (an
+// ordinary user's PATH lacks some of them); empty when it is nowhere.
+std::string find_tool(const std::string& name, const std::string& first = "");
 
 struct ToolOutput {
   ExitStatus exit;
