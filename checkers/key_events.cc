@@ -148,11 +148,9 @@ class Reader {
     const auto guards = guards_of_txn(op);
     const auto made = tokens_made_by(op);
     const Value found = op.type() == OpType::kOk ? op.result() : Value();
-    size_t reads = 0;
     if (found.is_array()) {
       for (const Value& step : found.as_array()) {
         if (!is_step(step, "read")) continue;
-        ++reads;
         KeyEvent event = event_of(op);
         event.revision = Token();
         event.alone = false;

@@ -73,9 +73,9 @@ EpisodeOutline::Overlap EpisodeOutline::choose_overlap() const {
   std::vector<Overlap> overlaps;
   if (a_.traits().is_procedure()) overlaps.push_back(kStarting);
   if (a_.traits().leaves_behind())
-    overlaps.insert(overlaps.end(), rate_ >= kHighRate ? 6 : 1, kRecovering);
+    std::fill_n(std::back_inserter(overlaps), rate_ >= kHighRate ? 6 : 1, kRecovering);
   if (a_.strikes_links() && takes_any_node(a_) && routers() != nullptr)
-    overlaps.insert(overlaps.end(), b_.nemesis->lasts() ? 2 : 4, kLostReplies);
+    std::fill_n(std::back_inserter(overlaps), b_.nemesis->lasts() ? 2 : 4, kLostReplies);
   if (group_.size > 1 || overlaps.empty()) overlaps.push_back(kInForce);
   return choices_.among(about_first("overlap"), overlaps);
 }

@@ -29,7 +29,7 @@ class MemoryClient : public Client {
     const Nanos effect = loop_.now() + part_of_latency();
     const Nanos answer = effect + part_of_latency();
     if (store_->rng().chance(settings.unknown_percent, 100)) return lose(op, effect, answer, done);
-    loop_.at(effect, [this, op, answer, done = std::move(done), store = store_, &loop = loop_] {
+    loop_.at(effect, [op, answer, done = std::move(done), store = store_, &loop = loop_] {
       loop.at(answer, [done, op = store->apply(op)] { done(op); });
     });
   }

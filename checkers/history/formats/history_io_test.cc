@@ -157,8 +157,8 @@ TEST(HistoryIo, FieldsMayComeInAnyOrderWithSpaces) {
   const char* lines[] = {
       R"({"value":1,"key":"k","f":"write","type":"invoke","process":0,"time":5,"index":3})",
       R"({ "index" : 3 , "time": 5, "process": 0, "type": "invoke", "f": "write", "key": "k", "value": 1 })",
-      "{\t\"index\":3,\"time\":5,\"process\":0,\"type\":\"invoke\",\"f\":\"write\",\"key\":\"k\","
-      "\"value\":1}\r",
+      ("{\t\"index\":3,\"time\":5,\"process\":0,\"type\":\"invoke\",\"f\":\"write\",\"key\":\"k\","
+       "\"value\":1}\r"),
       R"({"index":3,"time":5,"process":0,"type":"inv\u006fke","f":"write","k\u0065y":"k","value":1})",
       R"({"index":3,"time":5,"process":0,"type":"invoke","f":"write","key":"k","value":1,"node":null,"error":null,"at":null})",
   };

@@ -47,7 +47,7 @@ Result<void> Commands::run(ChildSpec spec, const CommandLimits& limits,
   loop_.watch(err[0], POLLIN, [this, c = command.get()] {
     read_some(c->err, c->result.err, c->limits.err_bytes, c->result.err_cut);
   });
-  loop_.after(limits.deadline, [this, pid = *pid, late = std::weak_ptr(command)] {
+  loop_.after(limits.deadline, [pid = *pid, late = std::weak_ptr(command)] {
     const auto c = late.lock();
     if (!c) return;
     c->result.timed_out = true;

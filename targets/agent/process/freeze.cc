@@ -51,7 +51,7 @@ class Freeze : public GroupFault {
   Nanos patience() const override { return kFreezePatience; }
 
   bool held() override {
-    look();
+    check_frozen();
     return broken_.empty() && cpu_ms_ >= 0;
   }
 
@@ -82,7 +82,7 @@ class Freeze : public GroupFault {
     });
   }
 
-  void look() {
+  void check_frozen() {
     if (!broken_.empty() || cpu_ms_ < 0 || processes().size() != count_) return;  // killed: no harm
     if (!frozen())
       broken_ = "another process thawed it";
@@ -94,7 +94,7 @@ class Freeze : public GroupFault {
     watching_ = true;
     loop().after(kFreezeLook, [this, freeze] {
       if (!watching_ || freeze != freezes_) return;
-      look();
+      check_frozen();
       if (broken_.empty()) watch(freeze);
     });
   }
