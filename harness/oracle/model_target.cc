@@ -187,7 +187,9 @@ class ModelTarget final : public Target,
     return daemon(layout, node);
   }
   bool is_observed() const override {
-    return design_.non_voters.source == VoterSource::kMemberList || design_.rejoins;
+    // Only a described store chooses its voters, and its `list` is always observed.
+    return design_.non_voters.source == VoterSource::kMemberList || design_.rejoins ||
+           (design_.changes_members && design_.non_voters.are_promoted);
   }
 
  private:

@@ -87,7 +87,9 @@ TEST(VerdictOracle, AJoinThatHangsIsBlockedAndOneThatMeetsElectionsIsNot) {
   const Asked asked{
       .cases = {R"({"name": "joins", "workload": "register", "nemesis": "membership,partition,kill",
       "episodes": "membership", "sequences": "none"})"}};
-  for (uint64_t seed = first; seed <= last; ++seed) {
+  std::set<uint64_t> seeds{202, 443, 497};  // all nodes vote just as the members are first listed
+  for (uint64_t seed = first; seed <= last; ++seed) seeds.insert(seed);
+  for (const uint64_t seed : seeds) {
     Design design = draw_changing_design(seed);
     design.flaw.reset();
     design.sides.clear();
@@ -103,7 +105,8 @@ TEST(VerdictOracle, AJoinThatHangsIsBlockedAndOneThatMeetsElectionsIsNot) {
     const auto certificate = certify_model(design, seed, truth, asked);
     ASSERT_TRUE(certificate.ok()) << certificate.error().message;
     EXPECT_EQ(certificate->verdict(), design.joins_hang ? Status::kBlocked : Status::kValid)
-        << seed << " " << to_string(design) << ": " << certificate->assessment.actual.reason;
+        << "a join is judged truly: seed " << seed << " " << to_string(design) << ": "
+        << certificate->assessment.actual.reason;
   }
 }
 

@@ -312,7 +312,9 @@ void MemberChanges::check_list(const std::shared_ptr<MemberHosts>& hosts,
     const bool is_plausible = usual_voters_ >= (lists_non_voters_ ? 1 : 3);
     const bool has_settled =
         equal_lists_ >= (lists_non_voters_ ? kEqualWholeLists : kEqualPartialLists);
-    if (usual_voters_ == all || (is_plausible && has_settled)) return done({});
+    // A store that moves a vote may let all nodes vote for a moment.
+    const bool is_known = usual_voters_ == all && !membership_.is_observed();
+    if (is_known || (is_plausible && has_settled)) return done({});
     if (attempt + 1 < kListAttemptsMax && !hosts->is_closing())
       return loop_.at(loop_.now() + milliseconds(600),
                       [this, hosts, done, attempt] { check_list(hosts, done, attempt + 1); });
