@@ -47,12 +47,15 @@ std::string lead_sentence(const Certificate& certificate) {
     std::set<std::string> failed;
     for (const Failure& failure : assessment.new_failures)
       for (const FailedRun& run : failure.runs) failed.insert(run.cluster);
+    const auto broken = std::ranges::count_if(rows, is_violation, &GuaranteeResult::status);
+    std::vector shares{fmt::format("{} held", held), fmt::format("{} failed", broken)};
+    if (const auto rest = claimed - held - broken; rest > 0)
+      shares.push_back(fmt::format("{} stayed undecided", rest));
     // A failure counts in any attempt, also in one that another has replaced.
-    return fmt::format("{}, in {} of {}. Of {} claimed guarantees, {} held and {} failed.",
-                       counted(std::ssize(assessment.new_failures), "failure", "failures"),
-                       failed.size(),
-                       counted(std::max(counts.runs, std::ssize(failed)), "run", "runs"), claimed,
-                       held, std::ranges::count_if(rows, is_violation, &GuaranteeResult::status));
+    return fmt::format(
+        "{}, in {} of {}. Of {} claimed guarantees, {}.",
+        counted(std::ssize(assessment.new_failures), "failure", "failures"), failed.size(),
+        counted(std::max(counts.runs, std::ssize(failed)), "run", "runs"), claimed, listed(shares));
   }
   if (certificate.verdict() != Status::kValid)
     return sentence(capitalised(assessment.actual.reason));
@@ -119,13 +122,18 @@ void add_failures(const Certificate& certificate, Document& page) {
         fmt::format("The report has {} more.", failures.size() - kFailuresOnScreen));
 }
 
+std::vector<std::string> held_in(const std::vector<CertificateRow>& rows, std::string_view topic) {
+  std::vector<std::string> names;
+  for (const CertificateRow& row : rows)
+    if (row.topic == topic && row.status == Status::kValid) names.push_back(row.name);
+  return names;
+}
+
 Document what_held(const std::vector<CertificateRow>& rows) {
   Rows topics;
   for (const char* topic : {"Consistency", "Replication", "Durability", "Updates", "Liveness",
                             "Workloads", "Maintenance"}) {
-    std::vector<std::string> names;
-    for (const CertificateRow& row : rows)
-      if (row.topic == topic && row.status == Status::kValid) names.push_back(row.name);
+    const std::vector<std::string> names = held_in(rows, topic);
     const size_t room = topics.empty() ? 120 : 65;  // two lines for the first, and then one each
     size_t shown = names.size();
     while (shown > 1 && first_of(names, shown).size() > room) --shown;
@@ -227,7 +235,9 @@ Document certificate_screen(const Certificate& certificate,
                           "scope");
   add_failures(certificate, page);
   if (!has_failed) page.in(kShort).group("", what_held(rows), kCard);
-  Rows brief = has_failed ? Rows() : extent_of_testing(certificate, 1);
+  // The first sentence counts only the guarantees.
+  const Row maintenance{Line("Also held"), Line(first_of(held_in(rows, "Maintenance"), 4))};
+  Rows brief = has_failed ? Rows{maintenance} : extent_of_testing(certificate, 1);
   std::ranges::move(notices(certificate, 1), std::back_inserter(brief));
   page.in(kShort).facts(brief);
   page.in(kDetails).facts(notices(certificate, kListedInDetail), "facts notice");
