@@ -74,7 +74,11 @@ std::pair<size_t, size_t> cases_run_and_planned(const Certificate& certificate) 
     const auto cell = std::ranges::find(certificate.cells, planned.id, &CertificateCell::id);
     const size_t cases = std::max<size_t>(1, planned.members.size());
     all += cases;
-    if (cell != certificate.cells.end() && cell->status() != Status::kNotRun) ran += cases;
+    if (cell == certificate.cells.end() || cell->status() == Status::kNotRun) continue;
+    // A pack that decides nothing about its members has them run alone, if there is time.
+    ran += cases - std::ranges::count_if(planned.members, [&](const std::string& member) {
+             return std::ranges::count(certificate.budget.left_out, member) > 0;
+           });
   }
   return {ran, all};
 }

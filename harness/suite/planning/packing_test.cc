@@ -209,6 +209,10 @@ TEST_F(PackingTest, ACertificateCountsThePacksFaultsOnceAndEachOfItsTestCases) {
   EXPECT_EQ(crashes(both).faults_took_effect, crashes(one).faults_took_effect);
   EXPECT_THAT(confidence_bound(both), testing::StartsWith("0 of 1 runs"));
   EXPECT_EQ(share_that_ran(one), "2 of 3 test cases ran");
+  Certificate unpacked = both;
+  unpacked.budget.left_out = {"b"};
+  EXPECT_EQ(share_that_ran(unpacked), "2 of 3 test cases ran") << "b was to run again, alone";
+  EXPECT_THAT(cases_left_out(unpacked), ElementsAre("b"));
   Certificate none = certify({});
   none.budget.left_out = ids_of(suite.cells);
   EXPECT_THAT(cases_left_out(none), ElementsAre("a", "b", "c"));
