@@ -80,6 +80,7 @@ TEST(CertificateReport, ARestoreHasARowAndItsFailureIsTheHeadline) {
   const std::string page = certificate_markdown(certificate);
   EXPECT_THAT(page, HasSubstr("| Action backup | VALID | 1 | 1 |"));
   EXPECT_THAT(page, HasSubstr("| Restore of backup | INVALID | 1 of 1 | 1 of 1 |"));
+  EXPECT_THAT(certificate_summary(certificate, {}), testing::ContainsRegex("Also held +backup\n"));
 }
 
 TEST(CertificateReport, AVacuousPageSaysWhyAboveItsGreenRows) {
