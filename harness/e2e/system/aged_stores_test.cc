@@ -104,7 +104,7 @@ const AgedCase kSlowAgedCases[] = {
      "--time-limit=3s --nemesis=reindex,kill --episodes=reindex+kill --set=s.flaw=reindex-stuck", 3,
      "calling reindex again, for up to [0-9]+ s"},
     {"AQuota", "--time-limit=2s --nemesis=none --fill=5000 --set=s.flaw=quota", 3,
-     "BLOCKED: The store stopped accepting the fill after 3,0"},
+     "BLOCKED: .*The store stopped accepting preloaded keys after 3,0"},
 };
 
 std::string name_of_aged_case(const testing::TestParamInfo<AgedCase>& info) {
@@ -145,7 +145,8 @@ TEST(AgedSuites, ASoakGoesOnPastAKnownFailureWhichItKeeps) {
       run(with_aged_store("certify --target=./s.json --seed=1 --known-failures=known.json --out=" +
                           out.path() + options));
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
-  EXPECT_THAT(words_of(ended.out), testing::ContainsRegex("with 2,[0-9]+ keys"));
+  EXPECT_THAT(text_of_file(out.path() + "/latest/summary.md"),
+              testing::ContainsRegex("with 2,[0-9]+ keys"));
   const std::string verify = "verify " + out.path() + "/latest --strict" + options;
   EXPECT_EQ(run(with_aged_store(verify + " --known-failures=known.json")).code, 0);
   EXPECT_EQ(run(with_aged_store(verify)).code, 5);
