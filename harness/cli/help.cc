@@ -49,7 +49,7 @@ constexpr CommandGuide kCommandGuides[] = {
     {"lab", CommandGroup::kSetUp, "assay lab up --nodes 3 -o hosts.json"},
     {"clean", CommandGroup::kSetUp, "assay clean --hosts hosts.json"},
     {"completion", CommandGroup::kSetUp, "assay completion bash > assay.bash"},
-    {"merge", CommandGroup::kAdvanced, "assay merge slices/* -o certificate"},
+    {"merge", CommandGroup::kAdvanced, "assay merge parts/* -o certificate"},
     {"calibrate", CommandGroup::kAdvanced, "assay calibrate --backend sim --min-found 60"},
     {"experiment", CommandGroup::kAdvanced, "assay experiment --all"},
     {"convert", CommandGroup::kAdvanced, "assay convert history.edn -o history.jsonl"},

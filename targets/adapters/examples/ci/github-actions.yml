@@ -19,7 +19,7 @@ env:
   ASSAY_DEB_URL: ${{ vars.ASSAY_DEB_URL }}
 
 jobs:
-  # Built once: slices merge only if they tested identical programs.
+  # Built once: parts merge only if they tested identical programs.
   build:
     runs-on: ubuntu-latest
     steps:
@@ -52,7 +52,7 @@ jobs:
           key: assay-state-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: assay-state-
       - run: sudo apt-get update && echo "$STORE_PACKAGES" | xargs sudo apt-get install -y ./assay.deb
-      # All slices need the same seed. Exit codes up to 4 are verdicts, which the merge job reports.
+      # All parts need the same seed. Exit codes up to 4 are verdicts, which the merge job reports.
       - name: Certify
         run: >
           sudo --preserve-env="$STORE_VARIABLES" env "PATH=$PATH" "DOCKER_CONFIG=$HOME/.docker"
@@ -97,7 +97,7 @@ jobs:
         run: assay index nightly
       - if: always()
         run: cat nightly/merged/summary.md >> "$GITHUB_STEP_SUMMARY"
-      # The merged certificate refers to the slices' folders, so they stay together.
+      # The merged certificate refers to the parts' folders, so they stay together.
       # The JUnit report is merged/junit.xml.
       - if: always()
         uses: actions/upload-artifact@v6

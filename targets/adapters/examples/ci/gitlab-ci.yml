@@ -15,7 +15,7 @@
     - apt-get update
     - apt-get install -y ./assay.deb $STORE_PACKAGES
 
-# Built once: slices merge only if they tested identical programs.
+# Built once: parts merge only if they tested identical programs.
 assay-build:
   extends: .assay
   before_script:
@@ -35,8 +35,8 @@ assay-slice:
   timeout: 90 minutes
   cache: {key: assay-state, paths: [assay-state.json], policy: pull}
   script:
-    # All slices need the same seed. Exit codes up to 4 are verdicts, which the merge job reports.
-    # Its artifact holds all slices, and a self-managed GitLab allows 100 MB by default.
+    # All parts need the same seed. Exit codes up to 4 are verdicts, which the merge job reports.
+    # Its artifact holds all parts, and a self-managed GitLab allows 100 MB by default.
     - >
       assay certify --target "$STORE" --profile nightly --time-limit 1h
       --seed "$CI_PIPELINE_IID" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL"
@@ -58,7 +58,7 @@ assay-merge:
     - assay verify nightly/merged --strict --known-failures "$KNOWN_FAILURES" --time-limit 1h || code=${code:-$?}
     - assay index nightly
     - exit "${code:-0}"
-  # The merged certificate refers to the slices' folders, so they stay together.
+  # The merged certificate refers to the parts' folders, so they stay together.
   artifacts:
     when: always
     paths: [nightly]
