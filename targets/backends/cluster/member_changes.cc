@@ -299,6 +299,7 @@ std::optional<bool> MemberChanges::vote_of_newcomer(int node) const {
 // The voters are asked in turn, which shows up a list that depends on who prints it.
 void MemberChanges::check_list(const std::shared_ptr<MemberHosts>& hosts,
                                const Callback<void>& done, int attempt) {
+  if (attempt == 0) have_all_voted_ = false;
   const std::set<int>& voters = first_list_.voters;
   const int node = voters.empty() ? nodes_.first + attempt % nodes_.size
                                   : *std::next(voters.begin(), attempt % std::ssize(voters));
@@ -314,10 +315,16 @@ void MemberChanges::check_list(const std::shared_ptr<MemberHosts>& hosts,
         equal_lists_ >= (lists_non_voters_ ? kEqualWholeLists : kEqualPartialLists);
     // A store that moves a vote may let all nodes vote for a moment.
     const bool is_known = usual_voters_ == all && !membership_.is_observed();
+    have_all_voted_ |= usual_voters_ == all;
     if (is_known || (is_plausible && has_settled)) return done({});
     if (attempt + 1 < kListAttemptsMax && !hosts->is_closing())
       return loop_.at(loop_.now() + milliseconds(600),
                       [this, hosts, done, attempt] { check_list(hosts, done, attempt + 1); });
+    if (have_all_voted_) {  // the lists never settled, so the one that named every node counts
+      usual_voters_ = all;
+      lists_non_voters_ = true;
+      return done({});
+    }
     done(environment_error(fmt::format(
         "cannot list the members on {}: {}", layout_.nodes[node].name,
         !members       ? members.error().message

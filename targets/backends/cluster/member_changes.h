@@ -92,6 +92,7 @@ class MemberChanges {
   // What check_list() has found.
   MemberList first_list_;
   int equal_lists_ = 0;
+  bool have_all_voted_ = false;
   size_t usual_voters_ = nodes_.size;
   bool lists_non_voters_ = true;
   int generation_ = 0;

@@ -190,6 +190,9 @@ TEST_F(MemberChangesTest, AWrongListIsFoundBeforeAnyChange) {
     return why;
   };
   EXPECT_EQ(checked(), "");
+  store_.lagging[1] = {0, 1};
+  EXPECT_EQ(checked(), "") << "a list of all nodes is enough if the lists never settle";
+  store_.lagging.clear();
   store_.members = {0};
   EXPECT_EQ(checked(), "cannot list the members on n1: expected 3, found 1");
 }
