@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <csignal>
+#include <filesystem>
 #include <sstream>
 
 #include "harness/e2e/program.h"
@@ -145,8 +146,8 @@ TEST(AgedSuites, ASoakGoesOnPastAKnownFailureWhichItKeeps) {
       run(with_aged_store("certify --target=./s.json --seed=1 --known-failures=known.json --out=" +
                           out.path() + options));
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
-  EXPECT_THAT(text_of_file(out.path() + "/latest/summary.md"),
-              testing::ContainsRegex("with 2,[0-9]+ keys"));
+  const std::string folder = std::filesystem::directory_iterator(out.path())->path();
+  EXPECT_THAT(text_of_file(folder + "/summary.md"), testing::ContainsRegex("with 2,[0-9]+ keys"));
   const std::string verify = "verify " + out.path() + "/latest --strict" + options;
   EXPECT_EQ(run(with_aged_store(verify + " --known-failures=known.json")).code, 0);
   EXPECT_EQ(run(with_aged_store(verify)).code, 5);
