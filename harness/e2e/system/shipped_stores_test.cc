@@ -84,10 +84,11 @@ TEST(ShippedLayouts, AMemberOfOneShardIsReplaced) {
 INSTANTIATE_TEST_SUITE_P(
     All, ShippedStores,
     testing::Values(
-        ShippedStore{
-            "nats",
-            "nats-server",
-            {{"nats-power-loss", "log/lost", {1, 1}}, {"nats-damaged-block", "log/lost", {3, 3}}}},
+        ShippedStore{"nats",
+                     "nats-server",
+                     {{"nats-power-loss", "log/lost", {1, 1}},
+                      // A poll may pass over the lost records before the final reads miss them.
+                      {"nats-damaged-block", "log/(lost|skipped)", {3, 3}}}},
         ShippedStore{"dqlite", "assay-dqlite", {{"dqlite-stale-read", "stale-read", {1, 1}}}},
         ShippedStore{"mongodb", "mongod", {}}, ShippedStore{"rabbitmq", "rabbitmq-server", {}},
         ShippedStore{"patroni",
@@ -97,13 +98,14 @@ INSTANTIATE_TEST_SUITE_P(
                      "wsrep_sst_rsync",
                      {{"galera-lost-update", "isolation/lost-update", {3, 3}},
                       {"galera-unsynced-state-transfer", "\\(crash: ", {1, 2}}}},
-        ShippedStore{"zookeeper",
-                     "java",
-                     {{"zookeeper-first-snapshot", "crash: .*No snapshot found", {5, 5}},
-                      // A read or a cas may be the first to meet the lost write.
-                      {"zookeeper-zeroed-log",
-                       "INVALID \\([^)]*(lost-write|stale-read|non-linearizable/cas)",
-                       {3, 3}}}}),
+        ShippedStore{
+            "zookeeper",
+            "java",
+            {{"zookeeper-first-snapshot", "crash: .*No snapshot found", {5, 5}},
+             // A read, a cas or a key's revision may be the first to show the lost write.
+             {"zookeeper-zeroed-log",
+              "INVALID \\([^)]*(lost-write|stale-read|non-linearizable/cas|divergent-history)",
+              {3, 3}}}}),
     [](const auto& test) { return test.param.name; });
 
 }  // namespace
