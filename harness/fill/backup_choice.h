@@ -16,12 +16,20 @@ class BackupChoice {
   std::optional<KeptBackup> take();
 
  private:
+  struct Term {
+    Nanos from, until = kNever;
+  };
+
+  void see_role(Symbol node, bool leads, Nanos time);
+  bool has_missed_leader(const ActionCall& call) const;
+
   const ClusterPlan& plan_;
   std::set<std::string> in_force_;
   std::map<std::string, std::set<std::string>> met_;  // by each kind, since it last began
   // Since the store last recovered, these have restarted or lost their data.
   std::set<Symbol> behind_;
   bool has_rebuilt_ = false;
+  std::map<Symbol, Term> terms_;  // the latest in which each node said that it leads
   std::map<std::pair<std::string, bool>, KeptBackup> kept_;
 };
 

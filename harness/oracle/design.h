@@ -115,8 +115,9 @@ struct Copies {
   Nanos backup_lag;
   bool copies_key_by_key = false;
   CopyBug flaw = CopyBug::kNone;
-  Nanos list_time_per_key = {};    // of the whole store; lists are served one at a time
-  bool view_repeats_rows = false;  // it adds a key's new row long before it drops the old one
+  Nanos list_time_per_key = {};      // of the whole store; lists are served one at a time
+  bool view_repeats_rows = false;    // it adds a key's new row long before it drops the old one
+  bool only_first_has_data = false;  // so its backups are for the leader, which never changes
 };
 
 enum class Retries : uint8_t {

@@ -85,17 +85,18 @@ class ModelTarget final : public Target,
   std::vector<OwnFault> faults() const override {
     const Copies& copies = design_.copies;
     if (copies.backup_time == Nanos{}) return {};
-    OwnFault action = operator_action("backup", "");
+    OwnFault action = operator_action("backup", "", copies.only_first_has_data ? "leader" : "one");
     action.backup = {!copies.copies_key_by_key || copies.flaw == CopyBug::kTornBackup,
                      copies.backup_lag == Nanos{} || copies.flaw == CopyBug::kOutdatedBackup};
     return {action};
   }
   FaultCommands fault_commands(const std::string&, const Layout& layout,
-                               const NodeInfo&) const override {
-    const auto back_up = [this, number = layout.backup](Loop& loop,
-                                                        const Callback<std::string>& done) {
+                               const NodeInfo& node) const override {
+    const bool has_data = !design_.copies.only_first_has_data || node.index == 0;
+    const auto back_up = [this, has_data, number = layout.backup](
+                             Loop& loop, const Callback<std::string>& done) {
       loop.at(loop.now() + design_.copies.backup_time, [=, this] {
-        store_->back_up(number);
+        if (has_data) store_->back_up(number);
         done(std::string("done"));
       });
     };

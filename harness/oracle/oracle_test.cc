@@ -184,6 +184,28 @@ TEST(VerdictOracle, TheFillFindsEachBugOfACopyAndNoOther) {
   for (const Property& property : {correct, flawed}) property.report(last - first);
 }
 
+TEST(VerdictOracle, ABackupForTheLeaderCountsOnlyIfItRanThere) {
+  const auto [first, last] = seeds_to_run(10);
+  const Asked asked{.cases = {R"({"name": "backups", "workload": "register", "fill": 100,
+      "nemesis": "backup,kill:leader", "episodes": "kill+backup", "sequences": "none", "min_faults": 8})"}};
+  for (uint64_t seed = first; seed <= last; ++seed) {
+    Rng rng(seed);
+    Design design;
+    do {
+      design = draw_design_with_copies(rng.next());
+    } while (design.copies.flaw != CopyBug::kNone || design.copies.backup_time == Nanos{} ||
+             design.elects() || !design.status || design.replicas() == 1 ||
+             design.nodes() > design.replicas());
+    design.copies.only_first_has_data = true;
+    Truth truth;
+    const auto certificate = certify_model(design, seed, truth, asked);
+    ASSERT_TRUE(certificate.ok()) << certificate.error().message;
+    EXPECT_EQ(certificate->verdict(), Status::kValid)
+        << "a backup for the leader counts only if it ran there: seed " << seed << " "
+        << to_string(design) << ": " << certificate->assessment.actual.reason;
+  }
+}
+
 // Generated test cases start from the same members as in the quick profile.
 Asked draw_request(uint64_t seed) {
   const auto quick = std::ranges::find_if(
