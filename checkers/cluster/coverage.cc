@@ -187,7 +187,12 @@ class Coverage final : public Checker {
       const size_t facts = verdict.facts.size();
       for (const std::string& node : history.header().nodes)
         advise_on_slow_return(history, Symbol(node), verdict);
-      if (verdict.facts.size() > facts) verdict.reason += " in time";
+      if (verdict.facts.size() > facts)
+        verdict.reason += " in time";
+      else
+        verdict.facts.emplace_back(fact::kRemedy,
+                                   "check the node logs in nodes/; if the store may take that "
+                                   "long, raise `--recovery-time` or `claims.rejoin_time`");
     }
     add_episode_times(episodes, "failover", verdict);
     add_episode_times(episodes, "recovery", verdict);

@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "checkers/facts.h"
 #include "checkers/history/test_history.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
@@ -16,13 +17,14 @@ TEST(Coverage, CountsOnlyTheSituationsThatWereReached) {
       .observe(10, "episode", R"({"name":"a","reached":true,"failover":400000000})")
       .observe(20, "episode", R"({"name":"b","reached":false})")
       .observe(30, "episode", R"({"name":"kill","reached":true})")
-      .observe(40, "episode", R"({"name":"a","reached":true})");
+      .observe(40, "episode", R"({"name":"a","reached":true,"recovery":5000000})");
   const Verdict verdict =
       coverage_checker().check(history_of(script.text(), R"({"sequences":["a","b"]})"), {});
   EXPECT_THAT(verdict.counts, testing::ElementsAre(Pair("a", 2), Pair("b", 0)));
   EXPECT_THAT(verdict.facts,
               testing::ElementsAre(Pair("not tested", "scenarios not reached: b"),
-                                   Pair("failover time", "median 400 ms, max 400 ms, count 1")));
+                                   Pair("failover time", "median 400 ms, max 400 ms, count 1"),
+                                   Pair("recovery time", "median 5 ms, max 5 ms, count 1")));
 }
 
 TEST(Coverage, ListsEveryPartitionOfTheDeckAlsoIfItWasNotDealt) {
@@ -47,6 +49,14 @@ TEST(Coverage, ARunWhoseFaultsStoppedForWantOfRecoveryIsNotValid) {
   };
   EXPECT_EQ(verdict_after(R"({"name":"kill","recovery":5})"), Word::kValid);
   EXPECT_EQ(verdict_after(R"({"name":"kill"})"), Word::kVacuous);
+}
+
+TEST(Coverage, AStoreThatDidNotRecoverIsAdvisedToClaimMoreTime) {
+  run_script::Script script;
+  script.op(1, 2, "read", "n1").observe(10, "episode", R"({"name":"membership"})");
+  EXPECT_THAT(
+      coverage_checker().check(history_of(script.text(), R"({"sequences":[]})"), {}).facts,
+      testing::Contains(testing::Pair(fact::kRemedy, testing::HasSubstr("claims.rejoin_time"))));
 }
 
 // Otherwise a node that has rejoined would be blamed for answering while cut off.
