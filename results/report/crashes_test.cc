@@ -57,6 +57,21 @@ TEST(CrashReport, EveryFormShowsTheLastLinesAndThePowerLossOfTheNodeThatDied) {
                                         HasSubstr(R"(href="/my%20runs/nodes/n2/node.log")")));
 }
 
+TEST(CrashReport, AnExitWithoutAFindingIsNamedByTheConstantWordsOfItsLastLine) {
+  run_script::Script script;
+  script.observe(3000, "exit", R"({"node":"n1","code":1,"expected":false})");
+  const History history = history_of(script.text(), R"({"nodes":["n1"]})");
+  const TempFolder folder;
+  std::filesystem::create_directories(folder / "nodes/n1");
+  std::ofstream(folder / "nodes/n1/node.log")
+      << stamp_log_line(seconds(3), R"(12:00:03 cannot read the node id error="size 0")");
+  RunInfo info;
+  report::read_crash_logs(folder.path(), history, info);
+  const Verdict verdict = node_exits_checker().check(history, Budget{});
+  EXPECT_THAT(text_summary(Report(history, verdict, info), {}),
+              HasSubstr(R"({"cannot read the node id error": "fatal"})"));
+}
+
 TEST(CrashReport, AFatalLogLineCountsButAnExpectedExitDoesNot) {
   const auto crashes = report::find_crashes(history_of(R"(
     observer info exit {"node":"n1","signal":9,"expected":true} time=1s

@@ -81,11 +81,11 @@ std::optional<Operation> first_unanswered_write(const History& history, const An
   return std::nullopt;
 }
 
-// Numbers differ from one crash to the next.
+// Numbers and the values of fields differ from one crash to the next.
 std::string constant_part(const std::string& line) {
   constexpr size_t kLengthMin = 12;
   std::vector<std::string> parts;
-  boost::split(parts, line, boost::is_any_of("0123456789:|"));
+  boost::split(parts, line, boost::is_any_of("0123456789:|=\""));
   for (std::string& part : parts) boost::trim(part);
   const auto longest = std::ranges::max_element(parts, {}, &std::string::size);
   return longest->size() < kLengthMin ? "" : *longest;
