@@ -158,7 +158,7 @@ void Steps::action(const OwnFault& action) {
     if (loop_.now() >= limit)
       return add(name, Grade::kWrong, ran->evidence,
                  std::string(ran->installed ? R"("verify" must exit 0 after the command)" : R"(the command must exit 0 in the time of "within")") +
-                     ": run it by hand in " + folder_.node_path(victim.name));
+                     "; see the logs in " + folder_.node_path(victim.name));
   }
 }
 
@@ -170,8 +170,7 @@ void Steps::own_faults() {
     }
     const NodeInfo& victim = victim_of(fault);
     const std::string name = "custom fault " + fault.kind;
-    const std::string by_hand = ": run its commands by hand in " +
-                                folder_.node_path(victim.name);
+    const std::string see_logs = "; see the logs in " + folder_.node_path(victim.name);
     const auto begun = effect_of(
         [&](auto done) { cluster_->begin_own(fault.kind, victim.index, std::move(done)); });
     if (!begun) return;
@@ -179,13 +178,13 @@ void Steps::own_faults() {
         [&](auto done) { cluster_->end_own(fault.kind, victim.index, std::move(done)); });
     if (!ended) return;
     if (!begun->installed) {
-      add(name, Grade::kWrong, begun->evidence, R"("begin" must exit 0 in the time of "within")" + by_hand);
+      add(name, Grade::kWrong, begun->evidence, R"("begin" must exit 0 in the time of "within")" + see_logs);
     } else if (!begun->bit) {
       add(name, Grade::kWrong, begun->evidence,
-          "\"verify\" must exit 0 while the fault is active" + by_hand);
+          "\"verify\" must exit 0 while the fault is active" + see_logs);
     } else if (!ended->installed) {
       add(name, Grade::kWrong, ended->evidence,
-          "\"end\" must exit 0, and \"verify\" must then fail" + by_hand);
+          "\"end\" must exit 0, and \"verify\" must then fail" + see_logs);
     } else {
       add(name, Grade::kFine, begun->evidence);
     }
@@ -198,7 +197,7 @@ void Steps::membership() {
   const std::vector<NodeGroup> groups = groups_with_membership(plan_);
   if (groups.empty() || plan_.has_proxies())
     return add(name, Grade::kNotTried, "requires three nodes, and another network than loopback");
-  const std::string fix = "run the \"membership\" commands by hand in " + folder_.node_path(node().name);
+  const std::string fix = "check the \"membership\" commands; see the logs in " + folder_.node_path(node().name);
   const auto listed = query([this](const Callback<Value>& done) {
     cluster_->check_member_list([done](const Result<void>& all) { all ? done(Value()) : done(all.error()); });
   });

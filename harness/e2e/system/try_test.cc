@@ -272,7 +272,7 @@ constexpr Mistake kMistakes[] = {
     {"AMismatchThatIsCalledUnknown", "etcd_client.py", "raise Fail(kind, at=at, current=tokens[key])",
      "raise Code(kind)", "weak", "a mismatch is a definite failure"},
     {"AMembershipCommandThatDoesNothing", "etcd.json", R"("list": ["python3",)", R"("list": ["true",)", "wrong",
-     "run the \"membership\" commands by hand"},
+     "check the \"membership\" commands"},
     {"AFaultOfItsOwnThatIsNeverSeenInForce", "etcd_fault.py", "sys.exit(0 if alarms() else",
      "sys.exit(1 if alarms() else", "wrong", "\"verify\" must exit 0 while the fault is active"},
 };
