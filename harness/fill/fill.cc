@@ -269,6 +269,12 @@ void Fill::sweep_sources(SweepRequest request, size_t views_read, bool is_sample
 void Fill::restore(const Restorer& restorer, const Callback<void>& done) {
   const std::optional<KeptBackup> backup = failed_.empty() ? backups_.take() : std::nullopt;
   if (!backup) return done({});
+  // The fault would outlast the restore, and the backup would get the blame.
+  if (site_.cluster->has_unhealed_node()) {
+    site_.observer.note_unchecked(
+        {FactKind::kCopy, "a backup was not restored, because a fault was not healed"});
+    return done({});
+  }
   site_.recorder.hold();
   const RestoreSite site{store_,
                          *site_.cluster,

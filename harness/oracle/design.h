@@ -153,6 +153,7 @@ struct Design {
   bool broken_client = false;  // it exits at a cas, and at times misses a request as it restarts
   bool refuses_largest_value = false;  // and leaves the first such write unanswered
   bool joins_hang = false;             // from the second one on, after a change of leader
+  bool never_joins = false;            // as if its commands were wrong
   NonVoters non_voters = {};
   bool changes_members = false;  // and loses some requests for that
   bool rejoins = false;          // a removed node that still runs comes back by itself

@@ -26,6 +26,7 @@ void Replication::remove_member(int contact, int node) {
 }
 
 void Replication::add_member(int contact, int node) {
+  if (design_.never_joins) return;
   if (!takes_change(contact) || is_member(node) || (design_.joins_hang && term_ > first_join_term_))
     return;
   first_join_term_ = std::min(first_join_term_, term_);

@@ -206,6 +206,28 @@ TEST(VerdictOracle, ABackupForTheLeaderCountsOnlyIfItRanThere) {
   }
 }
 
+TEST(VerdictOracle, ABackupIsNotBlamedForANodeThatNeverJoined) {
+  const auto [first, last] = seeds_to_run(3);
+  const Asked asked{.cases = {R"({"name": "backups", "workload": "register", "fill": 100,
+      "nemesis": "backup,membership,kill", "episodes": "backup,membership", "sequences": "none",
+      "min_faults": 8})"}};
+  for (uint64_t seed = first; seed <= last; ++seed) {
+    const Design design{.shape = Shape::kQuorum,
+                        .data = Data::kKeys,
+                        .durability = Durability::kSync,
+                        .status = false,  // so nothing shows that the replicas differ
+                        .never_joins = true,
+                        .changes_members = true,
+                        .copies = {.backup_time = milliseconds(200)}};
+    Truth truth;
+    const auto certificate = certify_model(design, seed, truth, asked);
+    ASSERT_TRUE(certificate.ok()) << certificate.error().message;
+    EXPECT_EQ(certificate->verdict(), Status::kUnknown)
+        << "no backup is restored under an unhealed fault: seed " << seed << ": "
+        << certificate->assessment.actual.reason;
+  }
+}
+
 // Generated test cases start from the same members as in the quick profile.
 Asked draw_request(uint64_t seed) {
   const auto quick = std::ranges::find_if(

@@ -90,6 +90,13 @@ void NodeCluster::limit_restarts(Nanos limit) {
 
 bool NodeCluster::has_restarting_node() const { return state_->has_restarting_node(); }
 
+bool NodeCluster::has_unhealed_node() const {
+  return std::ranges::any_of(nodes(), [this](const NodeInfo& node) {
+    const ClusterState::Member& member = state_->members[node.index];
+    return state_->is_out(node.index) || !member.faults.empty() || !member.own_faults.empty();
+  });
+}
+
 void NodeCluster::close(Hurry hurry, std::function<void()> done) {
   state_->closing = true;
   const auto left = std::make_shared<size_t>(state_->members.size());

@@ -96,6 +96,8 @@ class NodeCluster : public Cluster,
   void limit_restarts(Nanos limit);
   void resume_faults();  // undoes that
   bool has_restarting_node() const;  // of which that is still open
+  // A node is out of its group, or a fault on it has not been seen to end.
+  bool has_unhealed_node() const;
   // A restore is these two with set_up() between them. The first kills and empties all nodes but
   // the external ones. Effect::outcome is that of the store's commands; an error is the harness's.
   void restore_before_start(const ActionCall& backup, const Callback<Effect>& done);
