@@ -20,6 +20,7 @@
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/owed.h"
+#include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
 
@@ -268,7 +269,7 @@ class Actions final : public Checker {
     if (join && !join->is_certain)
       leave_unchecked({FactKind::kAction, join->shortfall.what}, verdict);
     if (join && join->is_certain) {
-      Verdict part{.name = "join"};
+      Verdict part{.name = std::string(kJoinAction)};
       report_shortfall(history, join->shortfall, part);
       for (Anomaly& anomaly : part.anomalies) anomaly.variant = part.name;
       verdict.add(std::move(part));

@@ -23,6 +23,7 @@ inline const Symbol message{"message"}, role{"role"}, invariant{"invariant"};
 }  // namespace f
 
 inline constexpr std::string_view kMembershipFault = "membership", kUpgradeFault = "upgrade";
+inline constexpr std::string_view kJoinAction = "join";  // the second half of a membership change
 inline constexpr std::string_view kCorruptionFault = "corruption";
 inline constexpr const char* kDiskDelayFault = "disk-delay";
 inline constexpr const char* kCorruptionFiles = "corruption.files";  // a setting

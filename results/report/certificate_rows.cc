@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/vocabulary.h"
 #include "results/report/certificate_lines.h"
 #include "results/report/markup.h"
 
@@ -95,6 +96,11 @@ Line grid_cell(const CertificateRow& row, const FaultColumn* column) {
   return Span{.text = grouped(all), .style = all < 10 ? "met seldom" : "met often"};
 }
 
+bool changes_members(const std::string& kind, const RunEvidence& run) {
+  const auto fault = std::ranges::find(run.faults, kind, &FaultTally::kind);
+  return fault != run.faults.end() && fault->effect == FaultEffect::kMembership;
+}
+
 CertificateRow item_row(const InventoryItem& item, const std::string& name, const Symptom& symptom,
                         const std::vector<const CertificateCell*>& runs) {
   CertificateRow row{
@@ -107,7 +113,9 @@ CertificateRow item_row(const InventoryItem& item, const std::string& name, cons
     const auto& findings = cell->evidence.findings;
     const auto found = std::ranges::find_if(findings, [&](const RunFinding& finding) {
       const Symptom seen = symptom_of(finding);  // earlier releases stored no part of a consequence
-      return seen.harm == symptom.harm && (seen.part == symptom.part || seen.part.empty());
+      return seen.harm == symptom.harm &&
+             (seen.part == symptom.part || seen.part.empty() ||
+              (seen.part == kJoinAction && changes_members(symptom.part, cell->evidence)));
     });
     const bool failed = found != findings.end();
     if (failed || cell->evidence.exercised.contains(item.id)) row.runs.push_back({cell, failed});

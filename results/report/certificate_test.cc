@@ -83,6 +83,20 @@ TEST(CertificateReport, ARestoreHasARowAndItsFailureIsTheHeadline) {
   EXPECT_THAT(certificate_summary(certificate, {}), testing::ContainsRegex("Also held +backup\n"));
 }
 
+TEST(CertificateReport, AFailedJoinCountsAgainstTheRowOfMembership) {
+  using namespace testing_evidence;
+  Certificate certificate = sample::certificate();
+  certificate.inventory.items = {{{ItemKind::kAction, "membership"}, true},
+                                 {{ItemKind::kAction, "backup"}, true}};
+  RunEvidence& run = certificate.cells[0].evidence;
+  run = failing(violation("actions", {.variant = "join"}));
+  run.faults = {{"membership", FaultEffect::kMembership, 1}};
+  run.exercised = {{ItemKind::kAction, "membership"}, {ItemKind::kAction, "backup"}};
+  assess_certificate(certificate, {});
+  EXPECT_THAT(certificate_markdown(certificate), HasSubstr("| Action membership | INVALID |"));
+  EXPECT_THAT(certificate_summary(certificate, {}), testing::ContainsRegex("Also held +backup\n"));
+}
+
 TEST(CertificateReport, AVacuousPageSaysWhyAboveItsGreenRows) {
   Certificate certificate = sample::certificate();
   certificate.cells[0].evidence.findings.clear();
