@@ -58,8 +58,9 @@ TEST_F(UnfinishedSuite, AViolationBeforeTheSignalComesFirstAndDecidesTheExitCode
       terminated_at("/specs/endless.json", certify(R"({"time_budget": "1h", "cases": [
       {"name": "stale", "time_limit": "1s", "set": {"memory.stale-reads": 20}}, {"name": "endless", "time_limit": "9m"}]})"));
   EXPECT_EQ(ended.code, 1) << ended.err;
+  // Timing decides whether a stale read or a stale comparison gives the failure its title.
   EXPECT_THAT(ended.out,
-              ::testing::ContainsRegex("^INVALID: .*A read returned stale data.*Seen in +stale"));
+              ::testing::ContainsRegex("^INVALID: .*Seen in +stale.*stopped by a signal"));
   expect_a_certificate(1);
   const Ended resumed =
       run(assay({"certify", "--resume", folder(), "--time-limit", "2h", "--max-time", "1s"}));
