@@ -7,6 +7,7 @@
 #include "harness/run/real_loop.h"
 #include "harness/run/set_up.h"
 #include "harness/run/usage_monitor.h"
+#include "harness/signal_flag.h"
 
 namespace assay {
 namespace {
@@ -78,6 +79,8 @@ class ProcessBackend final : public Backend {
   Loop& loop() override { return loop_; }
   void run(std::function<void()> on_signal) override {
     on_signal_ = std::move(on_signal);
+    // It came before the loop took over the signals.
+    if (SignalFlag::was_raised()) loop_.post([this] { on_signal_(); });
     loop_.run();
   }
   void stop() override { loop_.stop(); }
