@@ -55,7 +55,8 @@ TEST_F(FirstFailures, AMissingImportIsTheClients) {
 }
 
 TEST_F(FirstFailures, ASlowClientsMistakeIsNotTakenForATimeout) {
-  replace("client.py", "import json", "import json, time; time.sleep(1.5)");
+  // It fails after the first note, which can only speak of a timeout.
+  replace("client.py", "import json", "import json, time; time.sleep(4)");
   replace("client.py", R"(return {"value": reply["value"], "revision": reply["revision"]})",
           "return {}");
   expect_note("waiting for up to .*: the client program returned an ok read without a value");

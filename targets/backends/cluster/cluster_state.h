@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <csignal>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -109,7 +110,10 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
   Origin origin = Origin::kNew;
   bool closing = false;
   bool set_up_failed = false;  // so no node is awaited any longer
-  bool told_of_silence = false;
+  struct {
+    Nanos waited;
+    std::optional<std::string> reason;
+  } told_silence;  // in the latest note
   Nanos faults_ended = kNever, restart_limit;  // NodeCluster::limit_restarts
 
   const std::string& name(int node) const { return layout.nodes[node].name; }
@@ -158,6 +162,7 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
   void await_answer(int node, Nanos limit, const Callback<Effect>& done);
   void run_after_start(int node, int starts);
   std::string silence_text(int node, const Error& status) const;
+  void tell_of_silence(int node, Nanos waited, const Error& status);
   std::string early_exit_text(int node) const;
   // With a grace period, SIGTERM comes first.
   void kill(int node, const Callback<Effect>& done, Nanos grace = {});

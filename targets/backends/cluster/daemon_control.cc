@@ -109,6 +109,17 @@ std::string ClusterState::silence_text(int node, const Error& status) const {
       info.name);
 }
 
+// The telling reason may come late, as from a slow client. Some differ at every question, so the
+// wait must double between two notes.
+void ClusterState::tell_of_silence(int node, Nanos waited, const Error& status) {
+  if (waited < std::max(kUsualStart, told_silence.waited * 2)) return;
+  if (status.message == told_silence.reason) return;
+  told_silence = {waited, status.message};
+  options.hooks.awaited(fmt::format("waiting for up to {} (ready.within): {}",
+                                    format_duration(options.ready_within),
+                                    silence_text(node, status)));
+}
+
 std::string ClusterState::early_exit_text(int node) const {
   const std::string last = members[node].last_logged.text();
   const ProcessEnd& end = members[node].last_end;
@@ -135,12 +146,9 @@ void ClusterState::await_answer(int node, Nanos limit, const Callback<Effect>& d
         }
         if (self->loop.now() >= limit || self->set_up_failed)
           return done(Effect{true, false, self->silence_text(node, status.error())});
-        if (self->members[node].starts == 1 &&
-            self->loop.now() >= limit - self->options.ready_within + kUsualStart &&
-            !std::exchange(self->told_of_silence, true))
-          self->options.hooks.awaited(fmt::format("waiting for up to {} (ready.within): {}",
-                                                  format_duration(self->options.ready_within),
-                                                  self->silence_text(node, status.error())));
+        if (self->members[node].starts == 1)
+          self->tell_of_silence(node, self->options.ready_within - (limit - self->loop.now()),
+                                status.error());
         self->loop.at(self->loop.now() + kPoll,
                       [self, node, limit, done] { self->await_answer(node, limit, done); });
       });

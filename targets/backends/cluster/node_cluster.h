@@ -35,7 +35,7 @@ struct NodeClusterOptions {
     // Instead, if it will be restarted: Daemons::restart_delay.
     std::function<void(int node, int code)> exited_as_planned = [](int, int) {};
     std::function<void(int node, std::string_view line)> logged;
-    std::function<void(const std::string& what)> awaited = [](const std::string&) {};  // by a slow set-up, once
+    std::function<void(const std::string& what)> awaited = [](const std::string&) {};  // by a slow set-up
     std::function<void(int node, const std::string& text)> diagnosed;  // Target::diagnosis
     std::function<void(int node, const std::string& output)> command_failed =
         [](int, const std::string&) {};

@@ -161,5 +161,26 @@ TEST_F(NodeClusterTest, ANodeThatNeverStaysUpAfterTheFaultsHasCrashed) {
   EXPECT_EQ(it_.events.back(), "crash n1");
 }
 
+TEST(SlowStart, EachNewReasonIsToldOnceForAllNodes) {
+  const ScriptedCluster it(3, nullptr, {}, [](Nanos now) {
+    if (now < seconds(4)) return "timeout";
+    return now < seconds(9) ? "no value" : "";
+  });
+  EXPECT_THAT(it.awaited, ElementsAre(HasSubstr("timeout"), HasSubstr("no value")));
+}
+
+TEST(SlowStart, AReasonThatStaysIsNotRepeated) {
+  const ScriptedCluster it(3, nullptr, {},
+                           [](Nanos now) { return now < seconds(9) ? "timeout" : ""; });
+  EXPECT_THAT(it.awaited, ElementsAre(HasSubstr("timeout")));
+}
+
+TEST(SlowStart, AReasonThatKeepsChangingIsToldWhenTheWaitHasDoubled) {
+  const ScriptedCluster it(3, nullptr, {}, [](Nanos now) {
+    return now < seconds(9) ? "refused at " + std::to_string(now / milliseconds(1)) : "";
+  });
+  EXPECT_THAT(it.awaited, ElementsAre(HasSubstr("refused at 3"), HasSubstr("refused at 6")));
+}
+
 }  // namespace
 }  // namespace assay

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,6 +25,8 @@ class ScriptedStore : public Target, Daemons {
 
   std::vector<std::shared_ptr<ScriptedAgent::Script>> agents;  // by node
   std::string program = "d";
+  using Silence = std::function<std::string(Nanos now)>;  // why it does not answer yet, or nothing
+  Silence silence;
 
   std::string_view name() const override { return "scripted"; }
   Claims claims() const override { return {}; }
@@ -37,7 +40,9 @@ class ScriptedStore : public Target, Daemons {
   std::vector<std::string> binaries(const Layout&) const override { return {}; }
   void open_client(Loop&, const NodeInfo&, Callback<std::unique_ptr<Client>>) override {}
   void status(Loop& loop, const NodeInfo& node, Callback<Value> done) override {
-    loop.post([done = std::move(done), agent = agents[node.index]] {
+    loop.post([done = std::move(done), agent = agents[node.index],
+               why = silence ? silence(loop.now()) : ""] {
+      if (!why.empty()) return done(environment_error(why));
       agent->runs ? done(Value(true)) : done(environment_error("refused"));
     });
   }
@@ -46,7 +51,9 @@ class ScriptedStore : public Target, Daemons {
 };
 
 struct ScriptedCluster {
-  explicit ScriptedCluster(int count, Membership* membership = nullptr, std::vector<NodeGroup> groups = {}) {
+  explicit ScriptedCluster(int count, Membership* membership = nullptr, std::vector<NodeGroup> groups = {},
+                           ScriptedStore::Silence silence = {}) {
+    store.silence = std::move(silence);
     layout.groups = std::move(groups);
     store.set_membership(membership);
     upgraded.set_membership(membership);
@@ -73,6 +80,7 @@ struct ScriptedCluster {
             },
         .exited_as_planned = [this](int node, int) { events.push_back("planned " + layout.nodes[node].name); },
         .logged = [](int, std::string_view) {},
+        .awaited = [this](const std::string& what) { awaited.push_back(what); },
         .diagnosed = [](int, const std::string&) {},
         .leader = [this](int) { return leader; },
         .term = [this](int) { return term; },
@@ -83,7 +91,7 @@ struct ScriptedCluster {
         std::make_unique<NodeCluster>(loop, store, layout, std::move(nodes), std::move(options));
     std::optional<Result<void>> ready;
     cluster->set_up([&](Result<void> done) { ready = std::move(done); });
-    run_for(seconds(1));
+    while (!ready && loop.now() < seconds(60)) run_for(seconds(1));
     EXPECT_TRUE(ready && *ready);
     events.clear();
   }
@@ -94,7 +102,7 @@ struct ScriptedCluster {
   VirtualLoop loop;
   ScriptedStore store, upgraded;
   Layout layout;
-  std::vector<std::string> events, lost;  // what the cluster told
+  std::vector<std::string> events, lost, awaited;  // what the cluster told
   std::vector<std::pair<int, std::set<int>>> listed;
   int leader = -1;
   int64_t term = -1;
