@@ -91,8 +91,7 @@ std::vector<std::string> usual_remedies(Word word, const RunInfo& info) {
               "longer faults: `--fault-duration 5s`"};
     case Word::kBlocked:
       return {"check the node logs in nodes/ for the cause",
-              "if the store may take that long, allow it: `--recovery-time`",
-              "find the faults that it needs: `assay shrink`"};
+              "if the store may take that long, allow it: `--recovery-time`"};
     default:
       return {};
   }
@@ -244,6 +243,8 @@ Evidence evidence_of(const Verdict& verdict, const Digest& digest, const RunInfo
   // What failed says itself what would help.
   if (evidence.remedies.empty() && info.failure.empty())
     evidence.remedies = word == Word::kUnknown && verdict.safety != Safety::kUnknown ? std::vector<std::string>{"run it again: the answers were checked, and only progress is undecided"} : usual_remedies(word, info);
+  if (word == Word::kBlocked && info.failure.empty())
+    evidence.remedies.emplace_back("find the faults that it needs: `assay shrink`");
   constexpr int64_t kTriesThatTell = 20;
   for (const auto& [f, outcomes] : digest.by_f)
     if (word == Word::kVacuous && outcomes.ok == 0 && outcomes.total() >= kTriesThatTell && info.spec.is_object())

@@ -45,6 +45,13 @@ TEST(RunSummary, IsShortForEveryVerdictAndKeepsTheWitness) {
               HasSubstr("p1003 on n2  k7  read → 4  ok"));
 }
 
+TEST(RunSummary, ABlockedRunCanBeShrunkWhateverItsCheckersAdvise) {
+  sample::SampleRun run = sample::blocked();
+  run.verdict.facts.emplace_back(fact::kRemedy, "raise a claim");
+  const std::string shown = markdown_report(Report(run.history, run.verdict, run.info));
+  EXPECT_THAT(shown, HasSubstr("- raise a claim\n- find the faults that it needs: `assay shrink`"));
+}
+
 TEST(RunSummary, SaysWhyOperationsFailedAndThatNoFaultWasInjected) {
   const Result<History> history = parse_history(
       R"({"format":"assay-history","version":1,"faults":["partition"]}
