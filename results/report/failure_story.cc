@@ -81,7 +81,8 @@ std::optional<Operation> first_unanswered_write(const History& history, const An
   return std::nullopt;
 }
 
-// Numbers and the values of fields differ from one crash to the next.
+// A guess at what stays the same from one crash to the next: the longest part between numbers and
+// separators.
 std::string constant_part(const std::string& line) {
   constexpr size_t kLengthMin = 12;
   std::vector<std::string> parts;
