@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "checkers/facts.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/json_text.h"

@@ -110,10 +110,13 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
   Origin origin = Origin::kNew;
   bool closing = false;
   bool set_up_failed = false;  // so no node is awaited any longer
+
+  // What the latest note on a slow start said.
   struct {
     Nanos waited;
     std::optional<std::string> reason;
-  } told_silence;  // in the latest note
+  } told_silence;
+
   Nanos faults_ended = kNever, restart_limit;  // NodeCluster::limit_restarts
 
   const std::string& name(int node) const { return layout.nodes[node].name; }
