@@ -1,8 +1,15 @@
 // Power loss, crash points and damaged files, on stores with known ways of using their disk.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
 
+#include <cerrno>
+#include <cstddef>
 #include <fstream>
+#include <iterator>
 
 #include "checkers/history/formatting.h"
 #include "checkers/testing/testing_paths.h"
@@ -42,6 +49,26 @@ class DiskRun : public testing::Test {
 
   ScratchFolder scratch_;
 };
+
+void refuse_seccomp() {
+  sock_filter steps[] = {BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
+                         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_seccomp, 0, 1),
+                         BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EPERM),
+                         BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)};
+  const sock_fprog filter{std::size(steps), steps};
+  ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+  ::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter);
+}
+
+TEST_F(DiskRun, ADiskThatCannotSeeEverySyncLosesNoPower) {
+  for (const char* fault : {"power-loss", "power-loss-point"}) {
+    Launch launch = assay({"run", "--nodes=1", "--nemesis", fault, "--out", scratch_.path()});
+    launch.before_exec = refuse_seccomp;
+    const Ended ended = run(launch);
+    EXPECT_EQ(ended.code, 255) << ended.out << ended.err;
+    EXPECT_THAT(ended.err, testing::HasSubstr("needs seccomp"));
+  }
+}
 
 TEST_F(DiskRun, AStoreThatUsesSyncfsLosesNothing) {
   const Ended ended = run_store("syncfs", {"--nemesis", "power-loss", "--min-faults", "2"});

@@ -70,6 +70,8 @@ class CrashPointFault : public DiskFault {
   }
 
  private:
+  bool discards_unsynced() const override { return cause_ == CrashCause::kPowerLoss; }
+
   std::string first_command(const Settings& /*settings*/) const override { return "track points"; }
 
   void arm(const std::string& plan) {

@@ -40,7 +40,10 @@ uint64_t DiskFault::number_in(const std::string& answer, const std::string& name
 
 Result<void> DiskFault::probe(bool* leftover) {
   if (disk_->real.remove_leftovers()) *leftover = true;
-  return disk_->fuse.probe(leftover);
+  if (auto fuse = disk_->fuse.probe(leftover); !fuse) return fuse;
+  if (!discards_unsynced()) return {};
+  const Result<void> relay = SyncRelay::probe();
+  return relay || has_real_file_system() ? Result<void>() : relay;
 }
 
 Result<void> DiskFault::mount(const Settings& settings) {
@@ -50,8 +53,8 @@ Result<void> DiskFault::mount(const Settings& settings) {
     return disk_->real.mount(disk_->folder, type);
   if (auto mounted = disk_->fuse.mount(disk_->folder, context_.tracer.hold_socket()); !mounted)
     return mounted;
-  if (const auto relayed = disk_->relay.start(disk_->folder); !relayed)
-    disk_->unobserved = relayed.error().message;
+  if (const auto relayed = disk_->relay.start(disk_->folder); !relayed && discards_unsynced())
+    return environment_error(relayed.error().message + "; add --set power-loss.filesystem=ext4");
   const std::string command = first_command(settings);
   if (command.empty()) return {};
   const auto told = ask(command);
@@ -124,8 +127,6 @@ Result<FaultSeen> DiskFault::discard_unsynced(const std::string& seed) {
                     lost->substr(std::min(lost->find(':'), lost->size()));
     if (number_in(*lost, "unheld") > 0)
       seen.evidence += " (writes could not overlap syncs: ptrace was refused)";
-    if (!disk_->unobserved.empty())
-      seen.evidence += " (sync, syncfs and fadvise were not observed: " + disk_->unobserved + ")";
   }
   // A store that keeps its files elsewhere was merely killed, which proves nothing about its syncs.
   const std::string only = "{folder}/data, the only directory that loses power";

@@ -22,7 +22,6 @@ struct NodeDisk {
   SyncRelay relay;
   DiskMount fuse;
   LoopDisk real;
-  std::string unobserved;  // why sync and syncfs do not reach the disk program; empty if they do
   std::optional<StrayFiles> strays;
   std::set<std::string> outside;        // the first few that were found; each voids a power loss
   bool used = false;                    // the store has had a file in the folder
@@ -48,6 +47,9 @@ class DiskFault : public NodeFault {
   static std::string setting(const Settings& settings, const char* name, const char* fallback);
   static uint64_t number_in(const std::string& answer, const std::string& name);  // of "name=2"
 
+  // Such a fault must see every sync, or the store would lose what it had synced.
+  virtual bool discards_unsynced() const { return false; }
+  virtual bool has_real_file_system() const { return false; }  // to work without the disk program
   // A command for the disk program, once it is mounted.
   virtual std::string first_command(const Settings& /*settings*/) const { return ""; }
   Result<std::string> ask(const std::string& command) const { return disk_->fuse.ask(command); }

@@ -38,6 +38,8 @@ class PowerLoss : public DiskFault {
   }
 
  private:
+  bool discards_unsynced() const override { return true; }
+  bool has_real_file_system() const override { return LoopDisk::probe("ext4").ok(); }
   std::string first_command(const Settings& settings) const override {
     return "names " + setting(settings, "names", "journal");
   }

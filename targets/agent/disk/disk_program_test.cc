@@ -348,6 +348,15 @@ TEST_F(DiskProgram, ANewFileWithinOnePageIsEmptyZeroedOrWhole) {
               testing::ElementsAre("a=", "a=" + std::string(3000, '0'), "a=" + text));
 }
 
+TEST_F(DiskProgram, AnySyncFlushesADirectOverwriteButNoCachedOne) {
+  const std::string files = "create a old;create b old;fsync a;fsync b;fsync-dir .;";
+  const std::string other = ";rewrite b log;fdatasync b";
+  EXPECT_THAT(states_after(files + "write-direct a new" + other),
+              testing::Each(testing::HasSubstr("a=new")));
+  for (const std::string& unsafe : {std::string("write-direct a new"), "rewrite a new" + other})
+    EXPECT_THAT(states_after(files + unsafe), testing::Contains(testing::HasSubstr("a=old")));
+}
+
 TEST_F(DiskProgram, GrowthAndWhatIsOnTheDeviceAreDurableWithALaterRename) {
   const std::pair<std::string, const char*> habits[] = {{"create t;truncate t 3", "a=000"},
                                                         {"create t;allocate t 3", "a=000"},

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include <cerrno>
 #include <csignal>
@@ -62,6 +63,12 @@ Fd install_sync_filter() {
   // Since Linux 5.19. Otherwise a signal can interrupt the wait, which a real sync never allows.
   Fd listener = install(SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV);
   return listener ? std::move(listener) : install(0);
+}
+
+Error seccomp_refused(int error) {
+  return environment_error(
+      std::string("the simulated disk needs seccomp to see all of a store's syncs: ") +
+      std::strerror(error));
 }
 
 // The file of a call whose first argument is a descriptor; zeros if it is unknown.
@@ -130,10 +137,20 @@ int relay_syncs(int listener, const std::string& folder) {
 
 }  // namespace
 
+// In a child, which takes the filter with it.
+Result<void> SyncRelay::probe() {
+  const pid_t child = ::fork();
+  if (child == 0) ::_exit(install_sync_filter() ? 0 : errno);
+  int status = 0;
+  if (child < 0 || ::waitpid(child, &status, 0) < 0) return seccomp_refused(errno);
+  if (status == 0) return {};
+  return seccomp_refused(WIFEXITED(status) ? WEXITSTATUS(status) : EPERM);
+}
+
 Result<void> SyncRelay::start(const std::string& folder) {
   if (pid_ > 0) return {};
   if (!listener_) listener_ = install_sync_filter();
-  if (!listener_) return environment_error(std::string("seccomp: ") + std::strerror(errno));
+  if (!listener_) return seccomp_refused(errno);
   const auto pid = spawn(
       {.in = listener_.get(), .body = [folder] { return relay_syncs(STDIN_FILENO, folder); }});
   if (!pid) return pid.error();

@@ -23,7 +23,8 @@ class SyncRelay {
   SyncRelay(const SyncRelay&) = delete;
   SyncRelay& operator=(const SyncRelay&) = delete;
 
-  // `folder` is the mount point. An error says why the calls cannot be observed here.
+  // An error of either says why the calls cannot be observed here. `folder` is the mount point.
+  static Result<void> probe();
   Result<void> start(const std::string& folder);
   void stop();
 

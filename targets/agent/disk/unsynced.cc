@@ -126,7 +126,11 @@ void Unsynced::commit_journal(JournalPosition through) {
   if (!strict_) commit(through);
 }
 
-void Unsynced::synced(int fd, SyncScope scope) { file_synced(inode_of(fd), scope); }
+void Unsynced::synced(int fd, SyncScope scope) {
+  file_synced(inode_of(fd), scope);
+  if (strict_) return;
+  for (auto& [inode, file] : files_) file.device_flushed(now_);
+}
 
 void Unsynced::file_synced(ino_t inode, SyncScope scope) {
   commit_for(inode, scope);

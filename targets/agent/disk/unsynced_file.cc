@@ -124,6 +124,22 @@ void UnsyncedFile::commit(JournalPosition through) {
   }
 }
 
+void UnsyncedFile::device_flushed(JournalPosition now) {
+  if (epochs_.size() > 1) return;  // a resize may have freed the blocks
+  const auto is_gone = [&](const Version& one) { return one.replaced_on_device <= now; };
+  for (auto one = write_backs_.rbegin(); one != write_backs_.rend() && one->position > flushed_;
+       ++one) {
+    for (auto block = blocks_.upper_bound(one->from - kDiskBlock);
+         block != blocks_.end() && block->first < one->to;) {
+      std::vector<Version>& versions = block->second.versions;
+      const bool is_allocated = !is_hole(versions.front().bytes);
+      if (is_allocated && one->to <= epochs_.front().first_size()) std::erase_if(versions, is_gone);
+      block = versions.empty() ? blocks_.erase(block) : std::next(block);
+    }
+  }
+  flushed_ = now;
+}
+
 void UnsyncedFile::commit_resizes(JournalPosition through) {
   while (epochs_.size() > 1 && epochs_[1].began <= through) {
     epochs_.pop_front();

@@ -68,6 +68,8 @@ class UnsyncedFile {
 
   // Steps up to this position are durable.
   void commit(JournalPosition through);
+  // The device's cache is flushed, which saves the write-backs that need no step of the journal.
+  void device_flushed(JournalPosition now);
   // Both expect that the file's steps were committed.
   void synced();
   void range_synced(off_t from, off_t to);
@@ -124,6 +126,7 @@ class UnsyncedFile {
   std::deque<Epoch> epochs_;  // the first one's resize is durable
   std::deque<WriteBack> write_backs_;
   std::map<off_t, Block> blocks_;
+  JournalPosition flushed_ = 0;
   int age_ = 0;
 };
 
