@@ -202,7 +202,6 @@ constexpr std::string_view kObserverValues = R"json({
     "silent": {"title": "the node whose connection stalled instead", "type": "string"},
     "steal": {"title": "ns of stolen CPU", "type": "integer"},
     "fsync": {"title": "ns for one fsync in the run folder", "type": "integer"},
-    "simulated_disk": {"title": "ns in which the busiest one ran or waited for a core", "type": "integer"},
     "idle_percent": {"type": "integer"},
     "load_percent": {"title": "runnable threads per core", "type": "integer"},
     "nodes_load_percent": {"title": "the nodes' part of that", "type": "integer"},
@@ -216,6 +215,7 @@ constexpr std::string_view kObserverValues = R"json({
     "memory": {"title": "resident bytes", "type": "integer"},
     "descriptors": {"type": "integer"},
     "disk": {"title": "bytes", "type": "integer"},
+    "simulated_disk": {"title": "ns in which it has run or waited for a core", "type": "integer"},
     "driver": {"title": "ns of CPU of Assay's loop", "type": "integer"},
     "clients": {"title": "ns of CPU of client programs", "type": "integer"},
     "cores": {"title": "of the control node, if the nodes run there too", "type": "integer"}

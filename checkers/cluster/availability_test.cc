@@ -162,7 +162,9 @@ TEST(Excuses, IncludeTheSimulatedDiskOnlyWhileItIsBusy) {
   const auto busy_until = [](int64_t end) {
     Script script = failing(5, 13);
     for (int64_t at = 1000; at < 20'000; at += 1000)
-      script.observe(at, "host", at <= end ? R"({"simulated_disk":600000000})" : "{}");
+      script.observe(
+          at, "usage",
+          fmt::format(R"({{"node":"n2","simulated_disk":{}}})", std::min(at, end) * 600'000));
     return checked(script).word();
   };
   EXPECT_EQ(busy_until(13'000), kUnknown);

@@ -1,6 +1,8 @@
 #include "checkers/cluster/host_trouble.h"
 
 #include <algorithm>
+#include <map>
+#include <string_view>
 #include <utility>
 
 #include "checkers/history/formatting.h"
@@ -17,9 +19,28 @@ constexpr int64_t kIdlePercentMax = 5;
 // Of the periods of a CPU quota. Nodes that still got over half a core may have used it up
 // themselves.
 constexpr int64_t kThrottledPercent = 90, kStarvedCpuPercent = 50;
-// Of each second. The simulated disk and its caller take turns, and the caller's part of a call is
-// not counted.
-constexpr Nanos kBusyDisk = milliseconds(300);
+// The simulated disk and its caller take turns, and the caller's part of a call is not counted.
+constexpr int64_t kBusyDiskPercent = 30;
+
+// Whether one node's simulated disk was busy for most of the time.
+bool has_busy_disk(const History& history, Nanos from, Nanos to) {
+  struct Disk {
+    Nanos sampled, busy;  // at its last line
+    Nanos busy_within;  // the intervals between lines that count, as far as they are in [from, to]
+  };
+  std::map<std::string_view, Disk> disks;
+  for (const auto& [line, position] : history.observations()) {
+    if (line.f != f::usage || !line.value["simulated_disk"].is_int()) continue;
+    const Nanos busy{std::max<int64_t>(0, line.value["simulated_disk"].as_int())};
+    Disk& disk = disks[line.value.text_or("node", "")];
+    if ((busy - disk.busy).count >= (line.time - disk.sampled).count / 100 * kBusyDiskPercent)
+      disk.busy_within += std::max(Nanos{}, std::min(line.time, to) - std::max(disk.sampled, from));
+    disk.sampled = line.time;
+    disk.busy = busy;
+  }
+  return std::ranges::any_of(
+      disks, [&](const auto& one) { return one.second.busy_within * 2 > to - from; });
+}
 
 }  // namespace
 
@@ -42,7 +63,7 @@ std::string host_trouble(const History& history, Nanos from, Nanos to, Nanos pau
       return fmt::format("host stalled {} at {}", format_duration(stall.end - stall.begin),
                          format_point(stall.begin));
   if (std::string slow = slow_fsync(history, from, to, pause_max); !slow.empty()) return slow;
-  int64_t load = 0, idle = 0, starved = 0, busy_disk = 0, lines = 0;
+  int64_t load = 0, idle = 0, starved = 0, lines = 0;
   for (const auto& [line, position] : history.observations()) {
     if (line.f != f::host || line.time < from || line.time > to) continue;
     load += std::clamp<int64_t>(line.value.int_or("load_percent", 0), 0, INT32_MAX);
@@ -50,10 +71,10 @@ std::string host_trouble(const History& history, Nanos from, Nanos to, Nanos pau
     idle += std::clamp<int64_t>(line.value.int_or("idle_percent", 0), 0, 100);
     starved += line.value.int_or("throttled_percent", 0) >= kThrottledPercent &&
                line.value.int_or("nodes_cpu_percent", 0) <= kStarvedCpuPercent;
-    busy_disk += Nanos{line.value.int_or("simulated_disk", 0)} >= kBusyDisk ? 1 : 0;
     ++lines;
   }
-  if (busy_disk * 2 > lines) return "Assay's simulated disk was busy for most of that time";
+  if (has_busy_disk(history, from, to))
+    return "Assay's simulated disk was busy for most of that time";
   if (starved * 2 > lines) return "a CPU quota left the nodes at most half a core";
   if (lines == 0 || load / lines < kOverloadPercent || idle > kIdlePercentMax * lines) return "";
   return fmt::format("the host was overloaded, with {} runnable threads per core",

@@ -12,9 +12,7 @@
 #include <sstream>
 #include <thread>
 
-#include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
-#include "targets/agent/disk/disk_program.h"
 #include "targets/agent/process/proc_fs.h"
 
 namespace assay {
@@ -145,25 +143,6 @@ void HostMonitor::add_throttling(Value::Object& line) {
   line.emplace_back(Symbol("nodes_cpu_percent"), 100 * used_ms / std::max<int64_t>(1, to_ms(loop_.now() - last_report_)));
 }
 
-// How long the busiest simulated disk ran or waited for a core, which a real disk would not have
-// cost. Its waits for the real disk and for faults do not count.
-void HostMonitor::add_disk_time(Value::Object& line) {
-  int64_t most = 0;
-  for (const int parent : agents_) {
-    std::ifstream children(fmt::format("/proc/{0}/task/{0}/children", parent));
-    for (int pid = 0; children >> pid;) {
-      std::string name;
-      std::ifstream(fmt::format("/proc/{}/comm", pid)) >> name;
-      if (name != agent::kDiskProgramName) continue;
-      int64_t ran = 0, waited = 0;
-      std::ifstream(fmt::format("/proc/{}/schedstat", pid)) >> ran >> waited;
-      int64_t& busy = disks_busy_ns_.try_emplace(pid, ran + waited).first->second;
-      most = std::max(most, ran + waited - std::exchange(busy, ran + waited));
-    }
-  }
-  if (most > 0) line.emplace_back(Symbol("simulated_disk"), most);
-}
-
 void HostMonitor::report() {
   const CpuTicks cpu = cpu_ticks();
   const int64_t tick_ns = 1'000'000'000 / ::sysconf(_SC_CLK_TCK);
@@ -177,7 +156,6 @@ void HostMonitor::report() {
     if (load >= kLoadWorthAScan) value.emplace_back(Symbol("nodes_load_percent"), load_of_nodes(load, agents_));
   }
   if (quota_) add_throttling(value);
-  add_disk_time(value);
   runnable_ = ticks_ = 0;
   if (fsync_->last >= 0) value.emplace_back(Symbol("fsync"), Value(fsync_->last.load()));
   recorder_.observe(f::host, Value::object(std::move(value)));

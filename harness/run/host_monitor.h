@@ -34,7 +34,6 @@ class HostMonitor {
   void tick();
   void report();
   void add_throttling(Value::Object& line);
-  void add_disk_time(Value::Object& line);
 
   Loop& loop_;
   Recorder& recorder_;
@@ -46,7 +45,6 @@ class HostMonitor {
   CpuTicks cpu_;   // at the last report
   std::optional<CpuQuota> quota_ = cpu_quota();  // likewise
   std::map<int, int64_t> nodes_cpu_ms_;         // likewise, by process
-  std::map<int, int64_t> disks_busy_ns_;        // likewise
   int64_t runnable_ = 0, ticks_ = 0;  // sums since the last report
   bool running_ = false;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

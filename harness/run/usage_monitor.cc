@@ -81,6 +81,8 @@ void UsageMonitor::sample_node(int node) {
                              {Symbol("cpu"), Value(daemon.cpu.count)},
                              {Symbol("memory"), Value(daemon.resident_bytes)},
                              {Symbol("descriptors"), Value(daemon.descriptors)}};
+          if (seen->disk_busy > Nanos{})
+            line.emplace_back(Symbol("simulated_disk"), seen->disk_busy.count);
           if (const auto disk = disk_bytes_.extract(node))
             line.emplace_back(Symbol("disk"), disk.mapped());
           recorder_.observe(f::usage, Value::object(std::move(line)));

@@ -59,7 +59,7 @@
 //   mend    kind                                  -> struck {address: packets or connections}
 //   probe   to:[address…] [tcp count bytes]       sends UDP datagrams, or attempts to connect, to
 //                                                 each
-//   observe [rules: false]                        -> daemons, rules
+//   observe [rules: false]                        -> daemons, rules, disk_busy_ns
 //   fetch   path offset [max]                     -> data (base64), size, eof
 //   list    path                                  -> entries [{path, bytes, type}], cut
 //   mkdir, rm  path                               inside the agent's data folder only; rm is deep

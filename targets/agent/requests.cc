@@ -10,7 +10,9 @@
 
 #include "targets/agent/agent.h"
 #include "targets/encoding/base64.h"
+#include "targets/agent/disk/disk_program.h"
 #include "targets/agent/files.h"
+#include "targets/agent/process/proc_fs.h"
 #include "targets/agent/process/running_programs.h"
 #include "targets/agent/net/own_net.h"
 #include "targets/agent/net/tcp_backoff.h"
@@ -407,11 +409,15 @@ void Agent::do_probe(Request request, const Responder& responder) {
 }
 
 void Agent::do_observe(Request request, const Responder& responder) {
-  if (!request.value("rules", true))
-    return responder.ok({{"daemons", daemons_.observe()}, {"rules", nlohmann::json::object()}});
-  const auto rules = firewall_.dropped();
-  if (!rules) return responder.fail(rules.error().message);
-  responder.ok({{"daemons", daemons_.observe()}, {"rules", *rules}});
+  nlohmann::json seen = {{"daemons", daemons_.observe()},
+                         {"rules", nlohmann::json::object()},
+                         {"disk_busy_ns", busy_ns_of_child(kDiskProgramName)}};
+  if (request.value("rules", true)) {
+    const auto rules = firewall_.dropped();
+    if (!rules) return responder.fail(rules.error().message);
+    seen["rules"] = *rules;
+  }
+  responder.ok(std::move(seen));
 }
 
 void Agent::do_tail(Request request, const Responder& responder) {

@@ -153,6 +153,7 @@ struct LinkProbe {
 struct NodeObservation {
   std::vector<DaemonState> daemons;
   std::map<std::string, uint64_t> dropped;  // packets since the cut, by source address
+  Nanos disk_busy{};  // in which the simulated disk has run or waited for a core, unlike a real one
 };
 
 struct FileEntry {

@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <sstream>
 #include <string_view>
 
 #include "targets/agent/files.h"
@@ -157,6 +158,17 @@ int64_t resident_bytes_of(const std::vector<pid_t>& processes) {
     files_kib = std::max(files_kib, status_number(status, "RssFile"));
   }
   return static_cast<int64_t>(own_kib + files_kib) * 1'024;
+}
+
+int64_t busy_ns_of_child(const std::string& name) {
+  std::istringstream children(text_in("/proc/thread-self/children"));
+  for (std::string child; children >> child;) {
+    if (text_in("/proc/" + child + "/comm") != name + "\n") continue;
+    int64_t ran = 0, waited = 0;
+    std::istringstream(text_in("/proc/" + child + "/schedstat")) >> ran >> waited;
+    return ran + waited;
+  }
+  return 0;
 }
 
 int64_t cpu_ms_of_groups(const std::set<pid_t>& groups) {

@@ -40,6 +40,8 @@ ProcessUsage usage_of(pid_t process);  // the time includes that of ended childr
 // It does not depend on who else maps those files, as other nodes do.
 int64_t resident_bytes_of(const std::vector<pid_t>& processes);
 int64_t cpu_ms_of_groups(const std::set<pid_t>& groups);
+// How long the caller's child of this name has run or waited for a core; 0 if there is none.
+int64_t busy_ns_of_child(const std::string& name);
 
 // Whether it has a file of which the path contains this in its memory: a library.
 bool has_mapped(pid_t process, const std::string& file);

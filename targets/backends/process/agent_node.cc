@@ -86,6 +86,7 @@ NodeObservation read_observation(const Json& reply) {
   NodeObservation seen;
   for (const Json& entry : reply.at("daemons")) seen.daemons.push_back(read_daemon(entry));
   seen.dropped = reply.at("rules");
+  seen.disk_busy = Nanos{reply.value("disk_busy_ns", int64_t{0})};
   return seen;
 }
 
