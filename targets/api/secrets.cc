@@ -8,10 +8,10 @@
 #include <cstdlib>
 #include <map>
 #include <mutex>
-#include <set>
 #include <vector>
 
 #include "checkers/history/formatting.h"
+#include "targets/api/escaped_text.h"
 
 namespace assay {
 namespace secrets {
@@ -22,7 +22,7 @@ constexpr const char* kMask = "***";
 constexpr std::string_view kLetters = "abcdefghijklmnopqrstuvwxyz";
 
 std::mutex mutex;
-std::set<std::string, std::greater<>> known;  // each before those that begin it
+std::map<std::string, EscapedText, std::greater<>> known;  // each before those that begin it
 
 bool is_in_word(unsigned char c) { return std::isalnum(c) != 0 || c == '_'; }
 
@@ -98,24 +98,25 @@ std::string replaced(std::string_view name, std::string_view value,
 
 void remember(std::string_view secret) {
   if (secret.size() < 3 || is_public(secret)) return;  // any binary file has the shorter ones
-  const std::string quoted = Value(std::string(secret)).to_json();
   const std::scoped_lock lock(mutex);
-  known.insert({std::string(secret), quoted.substr(1, quoted.size() - 2)});
+  known.try_emplace(std::string(secret), std::string(secret));
 }
 
 // A weak password, such as "test", is also a part of other words, and may be a word of Assay's.
 std::string masked(std::string text, bool weak_ones_too) {
   const std::scoped_lock lock(mutex);
-  for (const std::string& secret : known) {
+  for (const auto& [secret, spellings] : known) {
     const bool is_weak = secret.size() < 6 || secret.find_first_not_of(kLetters) == kNowhere;
     if (is_weak && !weak_ones_too) continue;
     std::string out;
     size_t next = 0;
-    for (size_t at = 0; (at = text.find(secret, at)) != kNowhere; at += secret.size()) {
-      if (is_weak && ((at > 0 && is_in_word(text[at - 1])) || is_in_word(text[at + secret.size()])))
-        continue;
+    size_t end = 0;
+    for (std::string_view found; !(found = spellings.find_in(text, end)).empty();) {
+      const size_t at = found.data() - text.data();
+      end = at + found.size();
+      if (is_weak && ((at > 0 && is_in_word(text[at - 1])) || is_in_word(text[end]))) continue;
       out.append(text, next, at - next).append(kMask);
-      next = at + secret.size();
+      next = end;
     }
     if (next > 0) text = out.append(text, next);
   }

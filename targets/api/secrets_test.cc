@@ -51,6 +51,7 @@ TEST(Secrets, ThatAreWeakChangeNeitherOtherWordsNorAssaysTerms) {
   note_secrets("password", "power");
   note_secrets("password", R"(st"rong)");
   EXPECT_EQ(mask_secrets(R"(powerful power -pst"rong "st\"rong")"), R"(powerful *** -p*** "***")");
+  EXPECT_EQ(mask_secrets("pg://u:st%22rong@h"), "pg://u:***@h");
   EXPECT_EQ(mask_secrets_in(Value::array({"power-loss", "bad login: power"})).to_json(),
             R"(["power-loss","bad login: ***"])");
 }
