@@ -1,6 +1,7 @@
 #include "checkers/fact_table.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 
 #include "checkers/facts.h"
@@ -142,8 +143,8 @@ void account_for_facts(const History& history, Verdict& run) {
 
 std::vector<Unchecked> unchecked_in(const Verdict& run) {
   std::vector<Unchecked> all = run.unchecked;
-  for (const Verdict& checker : run.children)
-    all.insert(all.end(), checker.unchecked.begin(), checker.unchecked.end());
+  for (const Verdict& part : run.children)
+    std::ranges::move(unchecked_in(part), std::back_inserter(all));
   return all;
 }
 

@@ -167,6 +167,10 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
         "--code-coverage, thread-stall and clock");
   if (!judged.failure.empty()) console.error(judged.failure);
   if (!mismatch.empty()) console.say(mismatch);
+  if (plan.spec.expect.empty() && with_unchecked_facts(code, verdict) != code) {
+    code = kExitVacuous;
+    console.say("The run does not pass, because not all of it was checked. --expect valid accepts that.");
+  }
   for (const std::string& line : requirement_lines(report.requirements)) console.say(line);
   code = with_requirements(code, all_met(report.requirements));
   if (json != nullptr) *json = json_report(report, more);

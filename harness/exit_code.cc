@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "checkers/fact_table.h"
+
 namespace assay {
 
 ExitCode exit_code(Word word) { return exit_code(status_of(word)); }
@@ -46,6 +48,11 @@ ExitCode expected_exit_code(const Verdict& verdict,
     return kExitUnexpected;
   }
   return kExitValid;
+}
+
+ExitCode with_unchecked_facts(ExitCode code, const Verdict& verdict) {
+  const auto is_gap = [](const Unchecked& facts) { return facts.kind != FactKind::kSoak; };
+  return code == kExitValid && std::ranges::any_of(unchecked_in(verdict), is_gap) ? kExitVacuous : code;
 }
 
 ExitCode with_requirements(ExitCode code, bool met) {

@@ -33,6 +33,9 @@ ExitCode expected_exit_code(const Verdict& verdict,
                             const std::vector<std::pair<std::string, std::string>>& expect,
                             std::string* mismatch);
 
+// 4 instead of 0 for a run with facts that no check covered. What a soak did not get to is none.
+ExitCode with_unchecked_facts(ExitCode code, const Verdict& verdict);
+
 // 5 for a missed `--require`, unless the code reports a violation or a run that did not finish.
 ExitCode with_requirements(ExitCode code, bool met);
 

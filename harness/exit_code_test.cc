@@ -23,6 +23,15 @@ TEST(ExitCode, EachWordHasItsOwn) {
   EXPECT_EQ(exit_code(environment_error("x")), 255);
 }
 
+TEST(ExitCode, UncheckedFactsAreNoPassAndHideNoFailure) {
+  Verdict run = verdict(Safety::kValid);
+  run.unchecked.push_back({FactKind::kSoak, "it stopped early"});
+  EXPECT_EQ(with_unchecked_facts(kExitValid, run), 0);
+  run.children.push_back({.unchecked = {{FactKind::kExit, "n1 died"}}});
+  EXPECT_EQ(with_unchecked_facts(kExitValid, run), 4);
+  EXPECT_EQ(with_unchecked_facts(kExitInvalid, run), 1);
+}
+
 TEST(ExitCode, AnExpectationThatHoldsIsZeroAndOneThatDoesNotIsFive) {
   std::string why;
   EXPECT_EQ(expected_exit_code(verdict(Safety::kInvalid), {{"", "invalid"}}, &why), 0);

@@ -16,6 +16,7 @@
 #include "checkers/linearizable/part_summary.h"
 #include "checkers/linearizable/register/key_history.h"
 #include "checkers/program/key_search.h"
+#include "checkers/program/program_model.h"
 #include "checkers/words.h"
 
 namespace assay::own_workload {
@@ -158,14 +159,28 @@ class KeyTurns {
     return next;
   }
 
+  // A model does not say which states a lagging replica may show, but a program's check can.
+  void note_observers_left_out(Verdict& verdict) const {
+    verdict.facts.emplace_back(
+        fact::kNotClaimed,
+        "linearizable reads: of the observers, the model checks only the final ones");
+    if (program_.traits().has_check) return;
+    int64_t reads = 0;
+    for (size_t id = 0; id < history_.size(); ++id)
+      if (const Operation op = history_[id]; op.type() == OpType::kOk && !is_final(op))
+        reads += options_.observers.contains(op.f()) ? 1 : 0;
+    if (reads == 0) return;
+    leave_unchecked(
+        {FactKind::kAnswer,
+         "the reads under load: claim linearizable reads, or give the workload a check", reads},
+        verdict);
+  }
+
   Verdict verdict() {
     Verdict verdict;
     count_parts(history_, keys_, progress_, verdict);
     if (program_.traits().partitions) note_calls_in_no_part(history_, keys_, verdict);
-    if (!claimed::linearizable_reads(history_.header()))
-      verdict.facts.emplace_back(
-          fact::kNotClaimed,
-          "linearizable reads: of the observers, the model checks only the final ones");
+    if (!claimed::linearizable_reads(history_.header())) note_observers_left_out(verdict);
     if (invalid_ != kNoKey) {
       verdict.add(std::move(progress_[invalid_].verdict));
       return verdict;

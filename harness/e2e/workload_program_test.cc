@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "checkers/fact_table.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/rng.h"
@@ -17,13 +18,14 @@ namespace assay::e2e {
 namespace {
 
 // Four clients on a register. Some reads return a random value, and some outcomes are unknown.
-History random_register_history(Rng rng) {
+History random_register_history(Rng rng, const char* reads = "linearizable") {
   HistoryBuilder builder;
   HistoryHeader header;
   header.model = "cas-register";
   header.failed_cas_observes = false;
   header.null_read_is_value = true;
-  header.raw = Value::object({{Symbol(kOwnWorkload), Value::object({})}});
+  header.raw = Value::object({{Symbol(kOwnWorkload), Value::object({})},
+                              {Symbol("claims"), Value::object({{Symbol("read"), reads}})}});
   builder.set_header(header);
   std::map<uint64_t, Op> running;
   Value state;
@@ -114,6 +116,19 @@ class WorkloadPrograms : public testing::Test {
 
 TEST_F(WorkloadPrograms, AgreeWithTheBuiltInRegister) { expect_the_built_in_verdicts(300); }
 TEST_F(WorkloadPrograms, AgreeOnTenThousandHistories) { expect_the_built_in_verdicts(10'000); }
+
+TEST_F(WorkloadPrograms, StaleReadsThatAModelLeavesOutAreUnchecked) {
+  const auto program =
+      piped_program({"python3", source_dir() + "/targets/adapters/examples/workloads/register.py"});
+  const auto unchecked = [&](const char* reads) {
+    const History history = random_register_history(Rng(1), reads);
+    const Verdict run{.children = {workload_checker().check(history, {.program = program.get()})}};
+    return unchecked_in(run);
+  };
+  EXPECT_THAT(unchecked("linearizable"), testing::IsEmpty());
+  EXPECT_THAT(unchecked("stale"),
+              testing::ElementsAre(testing::Field(&Unchecked::kind, FactKind::kAnswer)));
+}
 
 TEST_F(WorkloadPrograms, AnObserverSettlesWhichOfSeveralOutcomesHappened) {
   const char* may_drop_puts =

@@ -78,7 +78,7 @@ const AgedCase kSlowAgedCases[] = {
     {"RestoredStoreDropsWrites",
      "--time-limit=2s --nemesis=backup --set=s.flaw=restored-drops-writes", 1,
      "restore/backup/failed"},
-    {"RestoredFeedIsDead", "--time-limit=2s --nemesis=backup --set=s.flaw=restored-feed-dead", 0,
+    {"RestoredFeedIsDead", "--time-limit=2s --nemesis=backup --set=s.flaw=restored-feed-dead", 4,
      "feed did not come back.*with reservations"},
     {"DeletedKeysReturn",
      "--time-limit=2s --soak=30s --fill=64 --nemesis=pause --set=s.flaw=graves-rise", 1,

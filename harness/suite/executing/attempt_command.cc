@@ -74,6 +74,7 @@ void finish_recheck(RunAttempt& attempt, const TestSpec& spec, const CapturedPro
   if (!verdict || verdict->word() == Word::kUnknown) return;
   std::string mismatch;
   attempt.code = expected_exit_code(*verdict, {spec.expect.begin(), spec.expect.end()}, &mismatch);
+  if (spec.expect.empty()) attempt.code = with_unchecked_facts(attempt.code, *verdict);
   attempt.reason = verdict->reason;
   attempt.verdict = verdict;
   if (auto printed = parse_json(exit.output, "")) attempt.printed = *printed;
