@@ -162,6 +162,12 @@ class GateCheck {
           " ran after the certificate was written; `assay certify --resume` writes a new one");
   }
 
+  std::string names_that_ran() const {
+    std::set<std::string> names;
+    for (const auto& [name, hash] : programs_that_ran(certificate_)) names.insert(name);
+    return names.empty() ? "" : " (the nodes ran " + listed({names.begin(), names.end()}) + ")";
+  }
+
   Result<void> check_programs() {
     std::vector<std::pair<std::string, std::string>> files;  // as named, and the file to hash
     for (const std::string& program : gate_.programs) {
@@ -186,7 +192,7 @@ class GateCheck {
       names_store |= identifies_store(certificate_, file, *hash);
     }
     if (!names_store && unmet_.size() == unmet_before)
-      demand("--program", "a program that was the store throughout the suite",
+      demand("--program", "a program that was the store throughout the suite" + names_that_ran(),
              "only " + listed(gate_.programs));
     return {};
   }

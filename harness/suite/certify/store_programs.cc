@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <vector>
 
 #include "targets/agent/process/running_programs.h"
@@ -19,12 +18,6 @@ std::vector<std::set<HashedFile>> programs_by_run(const Certificate& certificate
       files.emplace(text.substr(0, text.rfind(' ')), text.substr(text.rfind(' ') + 1));
   }
   return runs;
-}
-
-bool is_native_executable(const std::filesystem::path& path) {
-  std::string magic(4, '\0');
-  std::ifstream(path).read(magic.data(), std::ssize(magic));
-  return magic == "\177ELF" && path.filename().native().find(".so") == std::string::npos;
 }
 
 }  // namespace
@@ -50,8 +43,7 @@ bool identifies_store(const Certificate& certificate, const std::string& path,
              std::ranges::count(files, file->first, &HashedFile::first) == 0;
     });
   std::error_code ignored;
-  const std::filesystem::path real = std::filesystem::canonical(path, ignored);
-  return !agent::runs_other_programs(real) && (ran.empty() || !is_native_executable(real));
+  return ran.empty() && !agent::runs_other_programs(std::filesystem::canonical(path, ignored));
 }
 
 }  // namespace assay

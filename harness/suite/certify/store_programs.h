@@ -15,8 +15,8 @@ using HashedFile = std::pair<std::string, std::string>;  // name, hash
 std::set<HashedFile> programs_that_ran(const Certificate& certificate);
 void add_programs_that_ran(Certificate& certificate);  // to its binaries
 
-// Of a file whose hash is among the binaries. An executable must have run in each run that had a
-// program of its name. A library or a module is not seen to run, so the description's word counts.
+// Of a file whose hash is among the binaries. It must have run on the nodes, in each run that had
+// a program of its name. Only if none was seen to run does the description's word count.
 bool identifies_store(const Certificate& certificate, const std::string& path,
                       const std::string& hash);
 
