@@ -78,6 +78,21 @@ TEST_F(WhatHappened, ADescriptionSaysHowItsStoreShutsDown) {
   }
 }
 
+TEST_F(WhatHappened, SeveralDaemonsStopInOrderOnlyAtSigterm) {
+  describe(R"(exec "$@")", R"(, "daemons": {"a": ["sleep", "9"]}, "shutdown": {"signal": "INT"})");
+  const Ended ended = restart();
+  EXPECT_EQ(ended.code, 254);
+  EXPECT_THAT(ended.err, HasSubstr(R"(expected only "within" beside "daemons")"));
+}
+
+TEST_F(WhatHappened, AFullQuotaIsNotTheStoresFault) {
+  describe(R"sh("$@" & until [ -s data/state ]; do sleep 0.05; done
+                echo "write: disk quota exceeded"; exit 1)sh");
+  const Ended ended = run_with({"--nemesis=none"});
+  EXPECT_EQ(ended.code, 255) << ended.out << ended.err;
+  EXPECT_THAT(ended.err, HasSubstr("Disk quota exceeded"));
+}
+
 TEST_F(WhatHappened, AFaultIsDuringAnActionOnlyIfItLandedInside) {
   describe(R"(exec "$@")", R"(, "actions": {"slow": {"command": ["sleep", "0.6"], "once": false},
       "brief": {"command": ["true"], "once": false}},
@@ -126,7 +141,7 @@ TEST_F(WhatHappened, OnlyAProgramThatRanIdentifiesTheStore) {
   EXPECT_THAT(verify("stored"),
               testing::AllOf(HasSubstr("verified: "), Not(HasSubstr("--program:")),
                              Not(HasSubstr("certified hashes"))));
-  for (const char* other : {"/bin/sh", "/bin/true"})
+  for (const char* other : {"/bin/sh", "/bin/true", "s.json"})
     EXPECT_THAT(verify(other), HasSubstr("--program: expected a program that was the store"));
 }
 

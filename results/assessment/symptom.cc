@@ -43,7 +43,7 @@ std::string Symptom::title() const {
                                      "a write was acknowledged without a majority",
                                      "two nodes led in one term",
                                      "nodes disagreed about the store's state",
-                                     "the view {} disagreed with the data",
+                                     "the view {} did not return the data",
                                      "a backup by `{}` did not restore the data",
                                      "a node crashed or logged a fatal error",
                                      "the store stopped serving",

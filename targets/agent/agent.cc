@@ -214,8 +214,12 @@ void Agent::say_hello() {
   tails_ = std::make_unique<Tails>(
       loop_,
       [this](const json& line) {
-        if (strcasestr(line.value("line", "").c_str(), "no space left on device") != nullptr)
+        const std::string text = line.value("line", "");
+        if (strcasestr(text.c_str(), "no space left on device") != nullptr)
           check_free_space(kFreeBytesMinAfterEnospc);
+        // No fault of Assay's gives this error, and statvfs does not show a user's quota.
+        if (strcasestr(text.c_str(), "disk quota exceeded") != nullptr)
+          emit({{"event", "no-space"}, {"why", options_.data_folder + ": Disk quota exceeded"}});
         emit(line);
       },
       [this](bool is_urgent) { return out_.bytes() < (is_urgent ? kDriverDoesNotRead / 2 : kRoomForEvents); });

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <fstream>
 
 #include "checkers/history/formatting.h"
@@ -90,6 +91,18 @@ TEST_F(Gaps, AClaimOrOperationThatCannotBeTestedIsAGap) {
   describe(R"(, "clock": "auto")");
   request_.unavailable_faults["clock"] = "no tracer";
   expect_gap("clock");
+}
+
+TEST_F(Gaps, AnOperationThatOnlyTheProtocolOffersIsListedButIsNoGap) {
+  request_.target = folder_ / "resp.json";
+  std::ofstream(request_.target) << R"({"name": "mine", "start": ["true"], "nodes_max": 1,
+      "client": {"protocol": "resp"}, "claims": {"read": "linearizable", "durable": "sync"}})";
+  const Conclusion best = conclude();
+  EXPECT_EQ(best.verdict, Status::kValid) << best.reason;
+  const auto increment = std::ranges::find(
+      best.inventory.items, ItemId{ItemKind::kOperation, "increment"}, &InventoryItem::id);
+  ASSERT_NE(increment, best.inventory.items.end());
+  EXPECT_THAT(increment->needs, HasSubstr("workloads"));
 }
 
 TEST_F(Gaps, AGuaranteeThatNoCheckCanExerciseIsAGap) {

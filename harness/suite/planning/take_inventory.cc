@@ -20,6 +20,7 @@ namespace {
 
 constexpr const char* kNeedsTokens = "claims.guarded_write";
 constexpr const char* kNeedsOps = "more ops";
+constexpr const char* kNeedsWorkloads = R"(stock "workloads")";
 constexpr int kEpisodesPerFault = 7, kEpisodesPerAction = 10;
 // With one member out, the others can still replace their leader.
 constexpr int kNodesForChanges = 5;
@@ -155,6 +156,8 @@ class InventoryTaker {
         add(one, "", recipe_for(sender->name));
       } else if (target_.names_its_ops()) {
         add(one, why_never_sent(op));
+      } else {  // the description has not stated what its protocol offers
+        add({.id = one.id, .needs = kNeedsWorkloads}, why_never_sent(op));
       }
     }
   }

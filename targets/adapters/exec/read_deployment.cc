@@ -134,6 +134,10 @@ void read_shutdown(DescriptionReader& in, const Value& json, Description& d) {
   if (!d.shutdown_command.empty() && !given["signal"].is_null())
     in.wrong({"shutdown", "signal"}, R"(expected it or "command", found both)", true);
   d.shutdown.signal = d.shutdown_command.empty() ? signals.at(given.text_or("signal", "TERM")) : 0;
+  // The script that joins them kills the rest when one exits, unless SIGTERM has ended it too.
+  if (!json_members(json["daemons"]).empty() && d.shutdown.signal != SIGTERM)
+    in.wrong({"shutdown", d.shutdown_command.empty() ? "signal" : "command"},
+             R"(expected only "within" beside "daemons", which only SIGTERM stops in order)", true);
   d.shutdown.within = in.command_time_limit(json, {"shutdown", "within"}, d.shutdown.within);
 }
 
