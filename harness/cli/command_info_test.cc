@@ -52,6 +52,11 @@ TEST(CommandLine, BothVersionFormsPrintVersionAndCommit) {
   EXPECT_EQ(output_of({"--version"}), expected);
 }
 
+TEST(CommandLine, AFingerprintViolatesOnlyWhatIsClaimed) {
+  EXPECT_THAT(output_of({"explain", "non-linearizable/cas"}),
+              HasSubstr("violates, where the store claims them: conflict detection"));
+}
+
 TEST(CommandLine, ExplainTakesSeveralWordsAndOptionNames) {
   EXPECT_THAT(output_of({"explain", "negative", "control"}), HasSubstr("deliberate bug"));
   EXPECT_THAT(output_of({"explain", "rate"}),

@@ -80,6 +80,8 @@ TEST_F(SqlRun, PostgresRepeatableReadIsSnapshotIsolationWithWriteSkew) {
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
   EXPECT_EQ(ended.json()["isolation"]["holds"].to_json(), R"(["strong-snapshot-isolation"])");
   EXPECT_EQ(ended.json()["isolation"]["fails"].to_json(), R"(["serializable"])");
+  const std::string folder(ended.json().text_or("run_folder", ""));
+  EXPECT_THAT(text_of_file(folder + "/nodes/n1/postgres.log"), testing::HasSubstr("ERROR: "));
 }
 
 TEST_F(SqlRun, BankOnPostgresNeedsMoreThanReadCommitted) {

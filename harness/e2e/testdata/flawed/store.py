@@ -173,6 +173,8 @@ def run_task(seconds: float) -> Any:
 
 
 def answer(command: Any) -> Any:
+    if "status" in command:
+        return {"value": {"role": "leader" if own == primary else "follower"}}
     if "task" in command:
         return run_task(command["task"])
     if os.path.exists(folder + "/rebuilt") and time.time() < os.path.getmtime(folder + "/rebuilt"):
