@@ -166,7 +166,7 @@ Verdict Soak::segment_verdict(const Verdict& run) const {
     if (!lost_host || checker.word() == Word::kValid || is_proven_before(checker, lost_at_))
       segment.add(checker);
     if (lost_host && checker.safety == Safety::kUnknown)
-      segment.unchecked.push_back({FactKind::kGap, checker.reason});
+      segment.unchecked.push_back({FactKind::kSoak, checker.reason});
   }
   return segment;
 }
@@ -197,7 +197,9 @@ void Soak::keep_findings(const Verdict& segment) {
 
 void Soak::sum_up(Verdict segment, const History& history, bool ends_cluster) {
   const Word word = segment.word();
-  if (word == Word::kUnknown) segment.unchecked.push_back({FactKind::kGap, segment.reason});
+  // A lost host costs the soak some time, as it costs a suite an attempt, and is no gap.
+  if (word == Word::kUnknown)
+    segment.unchecked.push_back({lost_at_ != kNever ? FactKind::kSoak : FactKind::kGap, segment.reason});
   if (word == Word::kVacuous && has_single_fault_)
     segment.unchecked.push_back({FactKind::kAction, segment.reason});
   is_notable_ = !unchecked_in(segment).empty();
