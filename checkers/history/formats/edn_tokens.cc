@@ -4,29 +4,11 @@
 
 #include "checkers/history/formats/edn_parser.h"
 #include "checkers/history/formats/edn_text.h"
+#include "checkers/history/formats/text_encoding.h"
 #include "checkers/history/utf8.h"
 
 namespace assay {
 namespace {
-
-void append_code_point(std::string& out, unsigned code) {
-  const auto tail = [&out](unsigned bits) { out += static_cast<char>(0x80 | (bits & 0x3f)); };
-  if (code < 0x80) {
-    out += static_cast<char>(code);
-  } else if (code < 0x800) {
-    out += static_cast<char>(0xc0 | code >> 6);
-    tail(code);
-  } else if (code < 0x10000) {
-    out += static_cast<char>(0xe0 | code >> 12);
-    tail(code >> 6);
-    tail(code);
-  } else {
-    out += static_cast<char>(0xf0 | code >> 18);
-    tail(code >> 12);
-    tail(code >> 6);
-    tail(code);
-  }
-}
 
 int hex_digit(int c) {
   if (is_edn_digit(c)) return c - '0';
@@ -126,15 +108,6 @@ bool EdnParser::escape() {
   unsigned code = 0;
   if (c == 'u') {
     if (!unicode(code)) return false;
-    if (code >= 0xd800 && code < 0xdc00) {  // the first half of a pair
-      unsigned second = 0;
-      if (input_.next() != '\\' || input_.next() != 'u' || !unicode(second) || second < 0xdc00 ||
-          second > 0xdfff)
-        return fail(place, "two halves of a surrogate pair", "one");
-      code = 0x10000 + ((code - 0xd800) << 10) + (second - 0xdc00);
-    } else if (code >= 0xdc00 && code < 0xe000) {
-      return fail(place, "two halves of a surrogate pair", "one");
-    }
   } else if (c >= '0' && c <= '7') {
     code = static_cast<unsigned>(c - '0');
     for (int i = 0; i < 2 && input_.peek() >= '0' && input_.peek() <= '7'; ++i)
@@ -142,8 +115,12 @@ bool EdnParser::escape() {
   } else {
     return fail(place, "an escape", "\\ and " + shown_byte(c));
   }
-  append_code_point(text_, code);
-  return true;
+  std::u16string units(1, static_cast<char16_t>(code));
+  const bool is_first_half = code >= 0xd800 && code < 0xdc00;
+  if (is_first_half && input_.next() == '\\' && input_.next() == 'u' && unicode(code))
+    units += static_cast<char16_t>(code);
+  return append_utf16(text_, units) == units.size() ||
+         fail(place, "two halves of a surrogate pair", "one");
 }
 
 bool EdnParser::unicode(unsigned& code) {
@@ -183,10 +160,9 @@ bool EdnParser::character(Place place) {
       first == 'o' && text_.size() <= 4 &&
       std::all_of(text_.begin() + 1, text_.end(), [](char c) { return c >= '0' && c <= '7'; });
   if (is_octal) code = static_cast<unsigned>(std::stoul(text_.substr(1), nullptr, 8));
-  if ((!is_code && !is_octal) || (code >= 0xd800 && code < 0xe000))
-    return fail(place, "a character", edn_quoted("\\" + text_));
   std::string bytes;
-  append_code_point(bytes, code);
+  if ((!is_code && !is_octal) || append_utf16(bytes, std::u16string(1, static_cast<char16_t>(code))) == 0)
+    return fail(place, "a character", edn_quoted("\\" + text_));
   return put(Symbol(bytes));
 }
 

@@ -81,7 +81,6 @@ std::string wrapped_list(std::string_view head) {
 }
 
 HistoryFormat format_that_fits(std::string_view head) {
-  if (head.starts_with("\xef\xbb\xbf")) head.remove_prefix(3);
   if (head.starts_with(kEdnMark)) return HistoryFormat::kEdn;
   const std::string_view text = without_blanks(head);
   const std::string_view body = without_comment_lines(text);

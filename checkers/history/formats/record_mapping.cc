@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "checkers/history/formats/text_encoding.h"
 #include "checkers/history/formatting.h"
 
 namespace assay {
@@ -103,7 +104,9 @@ Result<std::vector<MappingRule>> rules_of(std::string_view text, const std::stri
   if (text.size() > kMappingBytesMax)
     return input_error(fmt::format("{}: expected a mapping of at most {} bytes, found {}", source,
                                    kMappingBytesMax, text.size()));
-  if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
+  const Result<std::string> decoded = as_utf8(text);
+  if (!decoded) return input_error(source + ": " + decoded.error().message);
+  text = *decoded;
   std::vector<MappingRule> rules;
   const std::vector<std::string_view> lines =
       pieces(text, text.find('\n') == std::string_view::npos ? '\r' : '\n');
