@@ -1,10 +1,10 @@
 #include "checkers/history/json_text.h"
 
 #include <algorithm>
-#include <optional>
 #include <vector>
 
 #include "checkers/history/formats/history_io_json.h"
+#include "checkers/history/formats/text_encoding.h"
 
 namespace assay {
 namespace {
@@ -28,80 +28,6 @@ bool is_flat(const Value& value) {
                      [](const auto& member) { return member.second.is_scalar(); });
 }
 
-// Walks a text that is known to be JSON, so that only the structure needs to be followed.
-class Walker {
- public:
-  explicit Walker(std::string_view text) : text_(text) {}
-
-  size_t find(const std::vector<std::string>& path, bool of_name) {
-    space();
-    size_t found = at_;
-    for (size_t i = 0; i < path.size(); ++i) {
-      const std::optional<size_t> name = enter(path[i]);
-      if (!name) return found;
-      found = of_name && i + 1 == path.size() ? *name : at_;
-    }
-    return found;
-  }
-
- private:
-  // Moves from the value at_ to its member; the start of its name (of the item itself).
-  std::optional<size_t> enter(const std::string& step) {
-    const bool object = text_[at_] == '{';
-    if (!object && text_[at_] != '[') return std::nullopt;
-    ++at_;
-    for (size_t i = 0;; ++i) {
-      space();
-      if (text_[at_] == '}' || text_[at_] == ']') return std::nullopt;
-      const size_t start = at_;
-      std::string name = std::to_string(i);
-      if (object) {
-        skip_string();
-        name = parse_json(text_.substr(start, at_ - start), "")->as_text();
-        space();
-        ++at_;  // the colon
-        space();
-      }
-      if (name == step) return start;
-      skip();
-      space();
-      if (text_[at_] == ',') ++at_;
-    }
-  }
-
-  void skip() {
-    int depth = 0;
-    do {
-      const char c = text_[at_];
-      if (c == '"') {
-        skip_string();
-        continue;
-      }
-      if (c == '{' || c == '[') ++depth;
-      if (c == '}' || c == ']') --depth;
-      ++at_;
-    } while (at_ < text_.size() &&
-             (depth > 0 || std::string_view(",]}").find(text_[at_]) == std::string_view::npos));
-  }
-
-  void skip_string() {
-    for (++at_; text_[at_] != '"'; ++at_) {
-      if (text_[at_] == '\\') ++at_;
-    }
-    ++at_;
-  }
-
-  void space() {
-    while (at_ < text_.size() &&
-           std::string_view(" \t\r\n").find(text_[at_]) != std::string_view::npos) {
-      ++at_;
-    }
-  }
-
-  std::string_view text_;
-  size_t at_ = 0;
-};
-
 // Replaces comments and trailing commas with spaces, so that positions stay as they are.
 std::string without_comments(std::string_view original) {
   std::string text(original);
@@ -123,12 +49,6 @@ std::string without_comments(std::string_view original) {
     while (c == '"' && ++at < text.size() && text[at] != '"') at += text[at] == '\\';
   }
   return text;
-}
-
-bool starts_like_yaml(std::string_view text) {
-  const std::string_view word = text.substr(0, text.find_first_of(" \t\r\n"));
-  return word == "---" || word == "-" || word == "%YAML" ||
-         (word.ends_with(':') && word.find_first_of("{[\"") == word.npos);
 }
 
 constexpr size_t kLineMax = 90;
@@ -161,41 +81,42 @@ void append_pretty(std::string& out, const Value& value, size_t indent) {
   out += object ? "}" : "]";
 }
 
-enum class Document : uint8_t { kData, kSettings };
+constexpr size_t kDocumentDepthMax = 200;  // a Value is destroyed recursively
 
-Result<Value> parse_document(std::string_view text, const std::string& name, Document kind) {
-  constexpr size_t kDocumentDepthMax = 200;  // a Value is destroyed recursively
-  const size_t mark = text.starts_with("\xef\xbb\xbf") ? 3 : 0;
-  Value value;
-  const auto error = kind == Document::kSettings
-                         ? parse_settings_json(text.substr(mark), value, kDocumentDepthMax)
-                         : parse_json(text.substr(mark), value, nullptr, kDocumentDepthMax);
-  if (!error) return value;
-  return input_error(name + ":" + position(text, mark + error->column - 1) +
-                     (error->syntax ? ": not JSON: " : ": ") + error->message());
+Error error_in(std::string_view text, const std::string& name, const JsonError& error) {
+  return input_error(name + ":" + position(text, error.column - 1) +
+                     (error.syntax ? ": not JSON: " : ": ") + error.message());
 }
 
 }  // namespace
 
 Result<Value> parse_json(std::string_view text, const std::string& name) {
-  return parse_document(text, name, Document::kData);
+  const Result<std::string> decoded = as_utf8(text);
+  if (!decoded) return input_error(name + ": " + decoded.error().message);
+  Value value;
+  if (const auto error = parse_json(*decoded, value, nullptr, kDocumentDepthMax))
+    return error_in(*decoded, name, *error);
+  return value;
 }
 
 Result<Value> parse_config(std::string_view text, const std::string& name) {
-  const std::string plain = without_comments(text);
-  const size_t first = plain.find_first_not_of(" \t\r\n\xef\xbb\xbf");
-  if (first == plain.npos) return input_error(name + ":1:1: expected JSON, found an empty file");
-  Result<Value> config = parse_document(plain, name, Document::kSettings);
-  if (!config && starts_like_yaml(std::string_view(plain).substr(first)))
-    return input_error(name + ":" + position(text, first) + ": expected JSON, which may have comments, found YAML");
-  if (!config || !(*config)["$schema"].is_string()) return config;
-  Value::Object members = config->as_object();
+  const Result<std::string> decoded = as_utf8(text);
+  if (!decoded) return input_error(name + ": " + decoded.error().message);
+  const std::string plain = without_comments(*decoded);
+  if (plain.find_first_not_of(" \t\r\n") == plain.npos)
+    return input_error(name + ":1:1: expected JSON, found an empty file");
+  Value config;
+  if (const auto error = parse_settings_json(plain, config, kDocumentDepthMax))
+    return error_in(plain, name, *error);
+  if (!config["$schema"].is_string()) return config;
+  Value::Object members = config.as_object();
   std::erase_if(members, [](const auto& member) { return member.first.text() == "$schema"; });
   return Value::object(std::move(members));
 }
 
 std::string locate_json(std::string_view text, const std::vector<std::string>& path, bool of_name) {
-  return position(text, Walker(without_comments(text)).find(path, of_name));
+  const std::string plain = without_comments(*as_utf8(text));
+  return position(plain, find_in_json(plain, path, of_name));
 }
 
 std::string pretty_json(const Value& value) {

@@ -11,6 +11,7 @@
 
 namespace assay {
 
+// The text is UTF-8 or UTF-16.
 // `name` stands for the file in the error: "spec.json:3:14: expected …, found …" (an input error).
 // Refused besides bad syntax: an integer beyond 64 bits with sign, a member that occurs twice.
 Result<Value> parse_json(std::string_view text, const std::string& name);

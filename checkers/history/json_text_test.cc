@@ -84,6 +84,7 @@ TEST(JsonText, APathLeadsToItsPlaceInTheText) {
   EXPECT_EQ(locate_json(kText, Path{"first"}, false), "2:12");
   EXPECT_EQ(locate_json(kText, Path{"second", "0", "x"}, false), "3:21");
   EXPECT_EQ(locate_json(kText, Path{"second", "1", "1", "name", "deep"}, true), "3:45");
+  EXPECT_EQ(locate_json(kText, Path{"second", "1", "1"}, true), "3:29");  // an item has no name
   EXPECT_EQ(locate_json(kText, Path{"third"}, false), "4:12");
   EXPECT_EQ(locate_json(kText, Path{"second", "7"}, false), "3:13");  // as far as it leads
   EXPECT_EQ(locate_json(kText, Path{"absent"}, true), "1:1");

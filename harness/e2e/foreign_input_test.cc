@@ -181,12 +181,11 @@ TEST(ForeignInput, TheBudgetEndsAReadThatBlocksAndLeavesNoPartialPage) {
   EXPECT_EQ(std::distance(std::filesystem::directory_iterator(scratch.path()), {}), 1);
 }
 
-TEST(ForeignInput, ASettingsFileThatIsEmptyOrYamlIsCalledSo) {
+TEST(ForeignInput, ASettingsFileThatIsEmptyOrNoJsonIsCalledSo) {
   const ScratchFolder scratch;
   const std::string file = scratch.path() + "/file.json";
   for (const auto& [text, says] :
-       {std::pair("", "found an empty file"),
-        {"# mine\nname: a\n", ":2:1: expected JSON, which may have comments, found YAML"}}) {
+       {std::pair("", "found an empty file"), {"# mine\nname: a\n", ":2:2: not JSON: "}}) {
     std::ofstream(file) << text;
     for (const char* option : {"--hosts", "--target", "--profile"}) {
       const Ended ended = run(assay({"certify", "--plan", option, file}));

@@ -64,6 +64,8 @@ class Handler : public nlohmann::json_sax<nlohmann::json> {
 
   size_t* read() { return &read_; }
   void refuse_large_integers() { refuses_large_ = true; }
+  void seek(const std::vector<std::string>& path, bool of_name) { sought_ = {&path, of_name}; }
+  size_t found_offset() const { return sought_.offset; }
   JsonError take_error() { return std::move(error_); }
 
   bool null() override { return put(Value()); }
@@ -91,6 +93,8 @@ class Handler : public nlohmann::json_sax<nlohmann::json> {
     Frame& frame = stack_.back();
     if (!frame.add_name(symbol)) return fail("unique keys", "a second " + quoted(name));
     frame.members.emplace_back(symbol, Value());
+    if (is_on_path() && sought_.of_name && stack_.size() == sought_.path->size())
+      sought_ = {.offset = next_token()};
     mark();
     if (columns_ != nullptr && stack_.size() <= 2) {
       const Symbol parent = stack_.size() == 1 || stack_.front().is_array
@@ -104,13 +108,13 @@ class Handler : public nlohmann::json_sax<nlohmann::json> {
   bool end_object() override {
     Value value = Value::object(std::move(stack_.back().members));
     stack_.pop_back();
-    return put(std::move(value));
+    return add(std::move(value));
   }
 
   bool end_array() override {
     Value value = Value::array(std::move(stack_.back().items));
     stack_.pop_back();
-    return put(std::move(value));
+    return add(std::move(value));
   }
 
   bool parse_error(size_t position, const std::string& last_token,
@@ -174,7 +178,22 @@ class Handler : public nlohmann::json_sax<nlohmann::json> {
     return out;
   }
 
-  bool put(Value value) {
+  // Whether the sought path leads to or through the value that is being read.
+  bool is_on_path() const {
+    if (sought_.path == nullptr || stack_.size() > sought_.path->size()) return false;
+    return std::equal(stack_.begin(), stack_.end(), sought_.path->begin(),
+                      [](const Frame& frame, const std::string& step) {
+                        return frame.is_array ? step == std::to_string(frame.items.size())
+                                              : step == frame.members.back().first.text();
+                      });
+  }
+
+  bool put(Value scalar) {
+    if (is_on_path()) sought_.offset = next_token();
+    return add(std::move(scalar));
+  }
+
+  bool add(Value value) {
     mark();
     if (stack_.empty()) {
       result_ = std::move(value);
@@ -189,6 +208,7 @@ class Handler : public nlohmann::json_sax<nlohmann::json> {
   bool open(bool is_array) {
     if (stack_.size() == depth_max_)
       return fail("at most " + std::to_string(depth_max_) + " levels of nesting", "more");
+    if (is_on_path()) sought_.offset = next_token();
     mark();
     stack_.push_back({.is_array = is_array});
     return true;
@@ -220,6 +240,11 @@ class Handler : public nlohmann::json_sax<nlohmann::json> {
   size_t read_ = 0;
   size_t last_end_ = 0;
   bool refuses_large_ = false;
+  struct {
+    const std::vector<std::string>* path = nullptr;  // null once the search is over
+    bool of_name = false;
+    size_t offset = 0;
+  } sought_;
   std::vector<Frame> stack_;
   JsonError error_;
 };
@@ -256,6 +281,14 @@ std::optional<JsonError> parse_settings_json(std::string_view text, Value& value
   Handler handler(text, value, nullptr, depth_max);
   handler.refuse_large_integers();
   return parse_with(handler, text);
+}
+
+size_t find_in_json(std::string_view text, const std::vector<std::string>& path, bool of_name) {
+  Value value;
+  Handler handler(text, value, nullptr, SIZE_MAX);
+  handler.seek(path, of_name);
+  parse_with(handler, text);
+  return handler.found_offset();
 }
 
 }  // namespace assay

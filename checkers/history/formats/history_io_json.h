@@ -42,5 +42,7 @@ std::optional<JsonError> parse_json(std::string_view text, Value& value, JsonCol
                                     size_t depth_max = kDepthMax);
 // The same, but refuses integers beyond 64 bits (large_integer.h), which no setting can be.
 std::optional<JsonError> parse_settings_json(std::string_view text, Value& value, size_t depth_max);
+// The offset of what locate_json() describes, in a text that parsed.
+size_t find_in_json(std::string_view text, const std::vector<std::string>& path, bool of_name);
 
 }  // namespace assay
