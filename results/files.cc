@@ -13,6 +13,7 @@
 #include <system_error>
 #include <utility>
 
+#include "checkers/history/descriptor.h"
 #include "checkers/history/formats/compressed.h"
 
 namespace assay {
@@ -42,20 +43,9 @@ class Descriptor {
   int fd_;
 };
 
-int write_all(int fd, std::string_view text) {  // 0 or errno
-  while (!text.empty()) {
-    const ssize_t n = ::write(fd, text.data(), text.size());
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) return errno;
-    text.remove_prefix(static_cast<size_t>(n));
-  }
-  return 0;
-}
-
 int write_new_file(const std::string& path, std::string_view text) {
   Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
-  if (file.get() < 0) return errno;
-  if (int error = write_all(file.get(), text)) return error;
+  if (file.get() < 0 || !write_all(file.get(), text)) return errno;
   if (::fsync(file.get()) != 0) return errno;
   return file.close();
 }
@@ -85,8 +75,7 @@ Result<void> write_file(const std::string& path, std::string_view text) {
   struct stat named {};
   if (::lstat(path.c_str(), &named) == 0 && !S_ISREG(named.st_mode)) {
     Descriptor file(::open(path.c_str(), O_WRONLY | O_TRUNC | O_CLOEXEC));
-    int error = file.get() < 0 ? errno : write_all(file.get(), text);
-    if (error == 0) error = file.close();
+    const int error = file.get() < 0 || !write_all(file.get(), text) ? errno : file.close();
     if (error == 0) return {};
     return environment_error("cannot write " + path + ": " + cause(error));
   }
@@ -132,20 +121,11 @@ Result<void> append_file_line(const std::string& path, std::string_view line) {
 }
 
 Result<std::string> read_file(const std::string& path) {
-  const auto failed = [&](int error) {
-    return input_error("cannot read " + path + ": " + cause(error));
-  };
-  Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.get() < 0) return failed(errno);
+  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   std::string text;
-  char buffer[64 * 1024];
-  for (;;) {
-    const ssize_t n = ::read(file.get(), buffer, sizeof buffer);
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) return failed(errno);
-    if (n == 0) return text;
-    text.append(buffer, static_cast<size_t>(n));
-  }
+  if (file.get() >= 0 && read_all(file.get(), text)) return text;
+  const int error = errno;
+  return input_error("cannot read " + path + ": " + cause(error));
 }
 
 Result<void> make_folders(const std::string& path) {

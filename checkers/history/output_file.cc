@@ -9,6 +9,8 @@
 #include <cstring>
 #include <utility>
 
+#include "checkers/history/descriptor.h"
+
 namespace assay {
 namespace {
 
@@ -58,12 +60,7 @@ Result<void> OutputFile::write(std::string_view bytes) {
   if (std::exchange(is_empty_, false) && part_.empty() && path_ != "-" &&
       ::ftruncate(fd_, 0) != 0 && errno != EINVAL)
     return failed();
-  while (!bytes.empty()) {
-    const ssize_t n = ::write(fd_, bytes.data(), bytes.size());
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) return failed();
-    bytes.remove_prefix(static_cast<size_t>(n));
-  }
+  if (!write_all(fd_, bytes)) return failed();
   return {};
 }
 

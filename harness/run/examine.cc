@@ -13,6 +13,7 @@
 #include <memory>
 #include <utility>
 
+#include "checkers/history/descriptor.h"
 #include "checkers/history/json_text.h"
 #include "harness/run/real_loop.h"
 #include "nemesis/networks.h"
@@ -40,22 +41,6 @@ int64_t wall_clock_ns() {
 
 Prerequisite obstacle(const char* what, const Error& error) {
   return {.what = what, .outcome = Prerequisite::Outcome::kFails, .text = error.message, .needed = true};
-}
-
-std::string read_all(int fd) {
-  std::string text;
-  char block[4096];
-  for (ssize_t n; (n = ::read(fd, block, sizeof block)) > 0 || (n < 0 && errno == EINTR);)
-    if (n > 0) text.append(block, static_cast<size_t>(n));
-  return text;
-}
-
-void write_all(int fd, const std::string& text) {
-  for (size_t at = 0; at < text.size();) {
-    const ssize_t n = ::write(fd, text.data() + at, text.size() - at);
-    if (n < 0 && errno != EINTR) return;
-    if (n > 0) at += static_cast<size_t>(n);
-  }
 }
 
 // The questions that go through a node's agent, one after the other.
@@ -245,7 +230,8 @@ Result<Diagnosis> examine_in_private_world(const ExamineOptions& options) {
     ::_exit(0);
   }
   ::close(line[1]);
-  const std::string said = read_all(line[0]);
+  std::string said;
+  read_all(line[0], said);
   ::close(line[0]);
   while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) {
   }

@@ -8,8 +8,10 @@
 
 #include <chrono>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "checkers/history/descriptor.h"
 #include "checkers/history/formats/history_export.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/rng.h"
@@ -203,16 +205,6 @@ BENCHMARK(BM_InternKnown);
   _exit(complete ? 0 : 1);
 }
 
-void write_all(int fd, std::string& text) {
-  std::string_view left = text;
-  while (!left.empty()) {
-    const ssize_t n = ::write(fd, left.data(), left.size());
-    if (n <= 0) break;
-    left.remove_prefix(static_cast<size_t>(n));
-  }
-  text.clear();
-}
-
 void BM_LoadTenMillionOperations(benchmark::State& state) {
   constexpr int64_t kOperations = 10'000'000;
   for (auto _ : state) {
@@ -229,9 +221,9 @@ void BM_LoadTenMillionOperations(benchmark::State& state) {
     // The last completions are missing: up to 20 operations stay open.
     for (int64_t i = 0; i < 2 * kOperations; ++i) {
       append_line(text, source.next());
-      if (text.size() > (1 << 16)) write_all(ends[1], text);
+      if (text.size() > (1 << 16)) write_all(ends[1], std::exchange(text, {}));
     }
-    write_all(ends[1], text);
+    write_all(ends[1], std::exchange(text, {}));
     ::close(ends[1]);
     int status = 0;
     rusage usage{};

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <cstring>
 
+#include "checkers/history/descriptor.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/formats/history_io_fields.h"
 
@@ -152,15 +153,9 @@ Result<void> HistoryWriter::add(const Op& op) {
 
 Result<void> HistoryWriter::flush() {
   if (!error_.empty()) return environment_error(error_);
-  std::string_view left = buffer_;
-  while (!left.empty()) {
-    const ssize_t n = ::write(fd_, left.data(), left.size());
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) {
-      error_ = "cannot write " + path_ + ": " + std::strerror(errno);
-      return environment_error(error_);
-    }
-    left.remove_prefix(n);
+  if (!write_all(fd_, buffer_)) {
+    error_ = "cannot write " + path_ + ": " + std::strerror(errno);
+    return environment_error(error_);
   }
   buffer_.clear();
   return {};

@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "checkers/history/descriptor.h"
 #include "targets/stores/raft/server/frame.h"
 #include "targets/stores/raft/server/log_line.h"
 #include "targets/stores/raft/server/server.h"
@@ -14,14 +15,6 @@ namespace assay::naive {
 namespace {
 
 constexpr size_t kRecordBytesMax = 64 << 20;
-
-std::string read_all(int fd) {
-  std::string bytes;
-  char buffer[64 * 1024];
-  for (ssize_t count; (count = ::read(fd, buffer, sizeof buffer)) > 0;)
-    bytes.append(buffer, static_cast<size_t>(count));
-  return bytes;
-}
 
 [[noreturn]] void fail(const char* what) {
   raft::log_line(std::string("fatal: cannot ") + what + " the journal: " + std::strerror(errno));
@@ -37,7 +30,8 @@ std::unique_ptr<Journal> Journal::open(const std::string& path, std::vector<std:
     error = "cannot open " + path + ": " + std::strerror(errno);
     return nullptr;
   }
-  const std::string bytes = read_all(fd);
+  std::string bytes;
+  if (!read_all(fd, bytes)) fail("read");
   std::string_view rest = bytes;
   while (true) {
     const raft::Frame frame = raft::first_frame(rest, kRecordBytesMax);
@@ -60,12 +54,7 @@ void Journal::append(std::string_view record) {
   std::string frame;
   raft::append_frame(frame, record);
   bytes_ += frame.size();
-  for (std::string_view rest = frame; !rest.empty();) {
-    const ssize_t written = ::write(fd_, rest.data(), rest.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written <= 0) fail("write");
-    rest.remove_prefix(static_cast<size_t>(written));
-  }
+  if (!write_all(fd_, frame)) fail("write");
   dirty_ = true;
 }
 
