@@ -10,6 +10,7 @@
 #include "checkers/history/claimed.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/linearizable/explain/conviction.h"
+#include "checkers/linearizable/explain/self_check.h"
 #include "checkers/key_events.h"
 #include "checkers/linearizable/part_summary.h"
 #include "checkers/linearizable/register/judge.h"
@@ -193,18 +194,6 @@ void conclude_unobserved(const History& history, const UnclaimedReads& reads, Ve
       fact::kMissing, claimed ? "successful reads" : "reads of values that were written");
 }
 
-void add_sensitivity(const History& history, const Keys& keys, const Budget& budget,
-                     const LinearizableOptions& options, Verdict& verdict) {
-  SensitivityOptions sensitivity = options.sensitivity;
-  sensitivity.exhausted = budget.exhausted;
-  const Sensitivity measured =
-      measure_sensitivity(history, keys.groups, Rng(history.header().seed).stream("sensitivity"),
-                          sensitivity, options.judge);
-  verdict.facts.emplace_back(fact::kCouldHaveBeenCaught, measured.sentence(sensitivity));
-  verdict.counts.emplace_back("illegal edits", measured.made());
-  verdict.counts.emplace_back("illegal edits caught", measured.caught());
-}
-
 std::string changes_sentence(const UnclaimedReads& reads, size_t keys) {
   return "the writes" + (keys == 1 ? "" : " on each of " + std::to_string(keys) + " keys") +
          " are linearizable" +
@@ -226,10 +215,6 @@ Result<Model> model_of(const History& history) {
   }
   if (name == "register" || name.empty()) return Model::kRegister;
   return input_error("unknown model " + name + ": expected one of " + model_names());
-}
-
-SearchResult LinearizableOptions::search_any(const Problem& problem, const SearchOptions& options) {
-  return linearizable::search(problem, options);
 }
 
 Verdict check_linearizable(const History& history, const Budget& budget,
@@ -267,7 +252,7 @@ Verdict check_linearizable(const History& history, const Budget& budget,
   }
   verdict.reason = claim == "linearizable" ? one_order_sentence(history.size(), keys.groups.size())
                                            : changes_sentence(reads, keys.groups.size());
-  if (budget.explains) add_sensitivity(history, keys, budget, options, verdict);
+  if (budget.explains) add_self_check(history, keys.groups, budget, verdict);
   return verdict;
 }
 

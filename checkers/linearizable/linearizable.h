@@ -5,8 +5,8 @@
 #include <string>
 
 #include "checkers/checker.h"
-#include "checkers/linearizable/explain/sensitivity.h"
 #include "checkers/linearizable/explain/witness.h"
+#include "checkers/linearizable/register/search.h"
 
 namespace assay::linearizable {
 
@@ -32,11 +32,7 @@ struct LinearizableOptions {
   bool prove = kProveByDefault;
   SearchOptions search;
   ShrinkLimits shrink;
-  SensitivityOptions sensitivity;
-  Judge judge;               // of the copies of the sensitivity test
-  Proof* proof = nullptr;    // where the order of each valid key goes, replayed
-
-  static SearchResult search_any(const Problem& problem, const SearchOptions& options);
+  Proof* proof = nullptr;  // where the order of each valid key goes, replayed
 };
 
 // What the history must be like is what the checker accepts.

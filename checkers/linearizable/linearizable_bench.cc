@@ -205,8 +205,8 @@ BENCHMARK(any_model)
     ->Args({1000, 50, 0, 0})
     ->Unit(benchmark::kMillisecond);
 
-// A whole history of many keys through the checker: grouping, preparing, searching, measuring its
-// sensitivity. Arguments: keys, operations per key, one wrong read on one key.
+// A whole history of many keys through the checker: grouping, preparing, searching, and the
+// self-check. Arguments: keys, operations per key, one wrong read on one key.
 History many_keys(int keys, int operations, int info_per_mille, bool bad) {
   HistoryBuilder builder;
   HistoryHeader header;

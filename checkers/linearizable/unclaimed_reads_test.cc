@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/facts.h"
+#include "checkers/history/rng.h"
 #include "checkers/history/test_history.h"
 #include "checkers/linearizable/linearizable.h"
 #include "checkers/registry.h"
@@ -23,14 +24,12 @@ std::string claiming(const std::string& reads, const std::string& more = "") {
   return R"({"workload":"register","claims":{"read":")" + reads + "\"}" + more + "}";
 }
 
-Verdict judged(std::string_view script, const std::string& header = claiming("stale"),
-               int edits = 30) {
+Verdict judged(std::string_view script, const std::string& header = claiming("stale")) {
   const History history = history_of(script, header);
   const auto accepted = linearizable_checker().accepts(history);
   EXPECT_TRUE(accepted) << accepted.error().message;
   LinearizableOptions options;
   options.prove = true;
-  options.sensitivity.edits = edits;
   return check_linearizable(history, Budget{}, options);
 }
 
@@ -254,26 +253,26 @@ std::string rounds(int count, bool with_cas) {
   return script;
 }
 
-TEST(UnclaimedReads, TheSensitivityTestEditsOnlyWhatIsJudged) {
+TEST(UnclaimedReads, TheSelfCheckEditsOnlyWhatIsJudged) {
   const Verdict verdict = judged(rounds(20, true));
   ASSERT_EQ(verdict.safety, Safety::kValid) << verdict.reason;
   EXPECT_GT(number_of(verdict, "illegal edits"), 0);
   EXPECT_EQ(number_of(verdict, "illegal edits"), number_of(verdict, "illegal edits caught"));
-  const std::string caught(fact::kCouldHaveBeenCaught);
   EXPECT_THAT(verdict.facts,
-              Contains(Pair(caught, HasSubstr("put into the writes in copies of this history: "))));
-  EXPECT_THAT(verdict.facts, Not(Contains(Pair(caught, HasSubstr("stale reads")))));
-  EXPECT_THAT(verdict.facts, Not(Contains(Pair(caught, HasSubstr("lost writes")))));
+              Contains(Pair(std::string(fact::kCouldHaveBeenCaught),
+                            HasSubstr("this history's writes: wrong compare-and-set 5 of 5"))));
 }
 
 TEST(UnclaimedReads, WhereNothingCouldBeEditedTheVerdictSaysSo) {
   const Verdict verdict = judged(R"(
-    0 invoke cas k [null,1]
-    0 ok cas k [null,1]
+    0 invoke write k 1
+    0 ok write k 1
+    0 invoke cas k [null,2]
+    0 fail cas k [null,2] error=conflict
   )");
   ASSERT_EQ(verdict.safety, Safety::kValid) << verdict.reason;
   EXPECT_THAT(verdict.facts, Contains(Pair(std::string(fact::kCouldHaveBeenCaught),
-                                           HasSubstr("no deliberate error could be put into the writes"))));
+                                           StartsWith("no self-check: "))));
 }
 
 // A register whose reads find any value that it has ever had; three clients that overlap, outcomes
@@ -356,9 +355,9 @@ TEST(UnclaimedReads, AStoreThatOnlyReadsLateIsNeverAccused) {
   for (uint64_t seed = 0; seed < 300; ++seed) {
     StaleRegister store(seed);
     const std::string script = store.script(40);
-    const Verdict verdict = judged(script, claiming("stale"), 0);
+    const Verdict verdict = judged(script, claiming("stale"));
     ASSERT_EQ(verdict.safety, Safety::kValid) << verdict.reason << "\n" << script;
-    stale += judged(script, claiming("linearizable"), 0).safety == Safety::kInvalid;
+    stale += judged(script, claiming("linearizable")).safety == Safety::kInvalid;
     ASSERT_FALSE(store.reads().empty());
     std::string wrong = script;
     const std::string& read = store.reads()[seed % store.reads().size()];

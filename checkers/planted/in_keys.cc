@@ -77,24 +77,52 @@ void add_steps(const Operation& op, AllAccesses& keys) {
   }
 }
 
-AllAccesses accesses_in(const History& history) {
-  AllAccesses keys;
-  for (size_t id = 0; id < history.size(); ++id) {
-    const Operation op = history[id];
-    if (op.type() == OpType::kFail) continue;
-    if (op.f() == f::txn || is_multi_step(op.f())) add_steps(op, keys);
-    if (op.f() == f::write) keys[op.key().text()].writes.push_back({op, op.argument()});
-    if (op.f() == f::cas) keys[op.key().text()].writes.push_back({op, op.argument().as_array()[1]});
-    if (op.f() == f::delete_) keys[op.key().text()].writes.push_back({op, {}});
-    if (op.type() != OpType::kOk || op.invoke_extra().bool_or("stale", false)) continue;
-    const Value result = op.result();
-    if (op.f() == f::read) keys[op.key().text()].reads.push_back({op, result});
-    for (size_t i = 0; op.f() == f::list && i < result.as_array().size(); ++i)
-      keys[result.as_array()[i].as_array()[0].as_text()].reads.push_back(
-          {op, result.as_array()[i].as_array()[1], i});
+void add_accesses(const Operation& op, AllAccesses& keys) {
+  if (op.type() == OpType::kFail) return;
+  if (op.f() == f::txn || is_multi_step(op.f())) add_steps(op, keys);
+  if (op.f() == f::write) keys[op.key().text()].writes.push_back({op, op.argument()});
+  if (op.f() == f::cas) keys[op.key().text()].writes.push_back({op, op.argument().as_array()[1]});
+  if (op.f() == f::delete_) keys[op.key().text()].writes.push_back({op, {}});
+  if (op.type() != OpType::kOk || op.invoke_extra().bool_or("stale", false)) return;
+  const Value result = op.result();
+  if (op.f() == f::read) keys[op.key().text()].reads.push_back({op, result});
+  for (size_t i = 0; op.f() == f::list && i < result.as_array().size(); ++i)
+    keys[result.as_array()[i].as_array()[0].as_text()].reads.push_back(
+        {op, result.as_array()[i].as_array()[1], i});
+}
+
+bool is_done_cas(const Access& write) {
+  return write.op.f() == f::cas && write.op.type() == OpType::kOk;
+}
+
+Lines expecting(const Access& cas, const Value& expected) {
+  Op asked = cas.op.invocation();
+  asked.value = Value::pair(expected, cas.value);
+  Lines lines = with_result(cas.op, asked.value);
+  lines.emplace(cas.op.invoke_position(), asked);
+  return lines;
+}
+
+// Lets a cas succeed on a recent value that was certainly replaced before it began, or else on one
+// that was never written.
+void plant_outdated_cas(Planter& planter, const KeyAccesses& key) {
+  constexpr size_t kTriesMax = 100, kBackMax = 8;  // each try costs a pass over the writes
+  size_t tries = 0;
+  bool has_offer = false;
+  for (size_t i = 0; i < key.writes.size() && tries < kTriesMax; ++i) {
+    const Access& cas = key.writes[i];
+    for (size_t back = 1; is_done_cas(cas) && back <= std::min(i + 1, kBackMax); ++back, ++tries) {
+      const Value old = back <= i ? key.writes[i - back].value
+                                  : planter.history.header().initial_of(cas.op.key());
+      if (!key.was_overwritten(old, cas)) continue;
+      planter.offer(PlantedKind::kWrongCas, [&] { return expecting(cas, old); });
+      has_offer = true;
+      break;
+    }
   }
-  std::erase_if(keys, [](const auto& key) { return key.second.writes.empty(); });
-  return keys;
+  if (const auto cas = std::ranges::find_if(key.writes, is_done_cas);
+      !has_offer && cas != key.writes.end())
+    planter.offer(PlantedKind::kWrongCas, [&] { return expecting(*cas, kUnwritten); });
 }
 
 class KeyPlanter {
@@ -112,16 +140,6 @@ class KeyPlanter {
       }
     }
     if (planter_.is_durable) plant_loss(key);
-    for (const Access& write : key.writes)
-      if (planter_.is_strong && write.op.f() == f::cas && write.op.type() == OpType::kOk &&
-          write.op.expected().none())
-        planter_.offer(kWrongCas, [&] {
-          Op asked = write.op.invocation();
-          asked.value = Value::pair(kUnwritten, write.value);
-          Lines lines = with_result(write.op, asked.value);
-          lines.emplace(write.op.invoke_position(), asked);
-          return lines;
-        });
   }
 
  private:
@@ -224,8 +242,25 @@ class KeyPlanter {
 }  // namespace
 
 void plant_in_keys(Planter& planter) {
-  KeyPlanter keys(planter);
-  for (const auto& [name, key] : accesses_in(planter.history)) keys.plant_in(key);
+  AllAccesses keys;
+  for (size_t id = 0; id < planter.history.size(); ++id) add_accesses(planter.history[id], keys);
+  KeyPlanter key_planter(planter);
+  for (const auto& [name, key] : keys) {
+    if (!key.writes.empty()) key_planter.plant_in(key);
+    for (const Access& write : key.writes)
+      if (planter.is_strong && is_done_cas(write) && write.op.expected().none())
+        planter.offer(PlantedKind::kWrongCas, [&] { return expecting(write, kUnwritten); });
+  }
+}
+
+// This checker compares the value of a cas even where the store compared a token.
+void plant_in_register(Planter& planter, const std::vector<uint32_t>& ids) {
+  AllAccesses keys;
+  for (const uint32_t id : ids) add_accesses(planter.history[id], keys);
+  for (const auto& [name, key] : keys) {
+    KeyPlanter(planter).plant_in(key);
+    plant_outdated_cas(planter, key);
+  }
 }
 
 }  // namespace assay::planted

@@ -127,10 +127,14 @@ std::vector<PlantedError> plant_errors(const History& history, Rng rng) {
     if (header[kOwnWorkload].is_object()) planted::plant_in_stock_calls(planter);
   }
   if (planter.is_strong) planted::plant_in_hashes(planter);
-  std::vector<PlantedError> errors;
-  errors.reserve(planter.chosen.size());
-  for (auto& [kind, lines] : planter.chosen) errors.push_back({kind, std::move(lines)});
-  return errors;
+  return planter.take_errors();
+}
+
+std::vector<PlantedError> plant_errors_in_register(const History& history,
+                                                   const std::vector<uint32_t>& ids, Rng rng) {
+  planted::Planter planter(history, rng);
+  planted::plant_in_register(planter, ids);
+  return planter.take_errors();
 }
 
 Result<History> with_error(const History& history, const PlantedError& error) {

@@ -5,6 +5,7 @@
 // certain.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <vector>
@@ -24,6 +25,10 @@ struct PlantedError {
 
 // At most one of each kind.
 std::vector<PlantedError> plant_errors(const History& history, Rng rng);
+// The same for the checker of registers alone, in some operations on one key. They must include
+// each write that began before one of the reads ended.
+std::vector<PlantedError> plant_errors_in_register(const History& history,
+                                                   const std::vector<uint32_t>& ids, Rng rng);
 Result<History> with_error(const History& history, const PlantedError& error);
 
 // Whether the checkers that the header names find a violation; nothing if they cannot decide.

@@ -14,7 +14,7 @@ enum class PlantedKind : uint8_t {
   kUnwrittenValue,
   kAbortedRead,  // a write that was seen is reported as failed
   kDuplicate,    // a row, record or ID comes twice, or a change is applied twice
-  kWrongCas,     // it succeeds on a value that never was
+  kWrongCas,     // it succeeds on a value that was not there
   kDroppedEvent,
   kDifferentHash,
 };

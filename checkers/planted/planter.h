@@ -16,7 +16,14 @@ class Planter {
 
   // Keeps one of the offers of each kind, each as likely as any other. `make` gives its Lines.
   void offer(PlantedKind kind, const auto& make) {
-    if (rng_.below(++offers_[kind]) == 0) chosen[kind] = make();
+    if (rng_.below(++offers_[kind]) == 0) chosen_[kind] = make();
+  }
+
+  std::vector<PlantedError> take_errors() {
+    std::vector<PlantedError> errors;
+    errors.reserve(chosen_.size());
+    for (auto& [kind, lines] : chosen_) errors.push_back({kind, std::move(lines)});
+    return errors;
   }
 
   const History& history;
@@ -24,10 +31,10 @@ class Planter {
   // The weak contract promises neither durable writes, conditions, whole watches nor equal logs.
   const bool is_strong = !claimed::converges(history.header().raw);
   const bool is_durable = is_strong && claimed::durable(history.header().raw) != Durability::kNone;
-  std::map<PlantedKind, Lines> chosen;
 
  private:
   Rng rng_;
+  std::map<PlantedKind, Lines> chosen_;
   std::map<PlantedKind, uint64_t> offers_;
 };
 
@@ -57,6 +64,7 @@ inline Value spliced(const Value& array, size_t index, const Value::Array& items
 }
 
 void plant_in_keys(Planter& planter);
+void plant_in_register(Planter& planter, const std::vector<uint32_t>& ids);
 void plant_in_stock_calls(Planter& planter);
 
 }  // namespace assay::planted

@@ -6,7 +6,7 @@
 
 #include "checkers/facts.h"
 #include "checkers/linearizable/explain/last_order.h"
-#include "checkers/linearizable/explain/sensitivity.h"
+#include "checkers/linearizable/explain/self_check.h"
 #include "checkers/words.h"
 
 namespace assay::linearizable {
@@ -23,7 +23,7 @@ class WhoseWord {
  public:
   WhoseWord(const History& history, const KeyHistory& key, Position last,
             const ShrinkLimits& limits)
-      : history_(history), part_(with_failures(key, last + 1)), limits_(limits) {
+      : history_(history), part_(cut_at(key, last + 1)), limits_(limits) {
     for (uint32_t i = 0; i < part_.ops.size(); ++i) {
       const KeyOp& op = part_.ops[i];
       if (op.type == OpType::kFail && op.f != Call::kRead) failures_.push_back(i);
@@ -65,14 +65,6 @@ class WhoseWord {
   static constexpr size_t kTriedAlone = 30;
   static constexpr uint64_t kWorkForOne = 2'000'000;
 
-  // Whatever failed has failed, though its answer may have come later.
-  static KeyHistory with_failures(const KeyHistory& key, Position end) {
-    KeyHistory part = cut_at(key, end);
-    for (size_t i = 0; i < part.ops.size(); ++i) {
-      if (key.ops[i].type == OpType::kFail) part.ops[i].type = OpType::kFail;
-    }
-    return part;
-  }
   Outcome without(const std::vector<uint32_t>& failures) const {
     KeyHistory weaker = part_;
     for (uint32_t i : failures) {
