@@ -19,7 +19,7 @@ Anomaly anomaly_of(const History& history, std::span<const size_t> operations,
   for (const size_t id : operations) {
     if (of_watch && !is_watch(id)) continue;
     const Operation operation = history[id];
-    anomaly.in_list |= operation.f() == f::list && has_segment_rules(history.header());
+    anomaly.in_list |= operation.f() == f::list && names_workload(history.header());
     if (!operation.key().empty()) keys.emplace(operation.key().text());
     if (!operation.node().empty()) nodes.emplace(operation.node().text());
     begin = std::max(begin, operation.invoke_time());

@@ -132,13 +132,16 @@ void leave_unchecked(Unchecked facts, Verdict& verdict) {
 }
 
 void account_for_facts(const History& history, Verdict& run) {
-  if (!has_evidence_rules(history.header())) {
+  if (!names_workload(history.header())) {
     for (Verdict& checker : run.children) checker.unchecked.clear();
     return;
   }
   for (const auto& [line, position] : history.observations())
     if (line.f.text() == kUncheckedLine) leave_unchecked(unchecked_from_value(line.value), run);
   account_for_weaker_reads(history, run);
+  if (!is_foreign(history.header()) && !records_recovery_check(history.header()))
+    leave_unchecked({FactKind::kSource, "the recovery check was not recorded by that version"},
+                    run);
 }
 
 std::vector<Unchecked> unchecked_in(const Verdict& run) {

@@ -3,16 +3,17 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include "checkers/history/rules.h"
 #include "checkers/history/test_history.h"
 
 namespace assay::fact_table_test {
 namespace {
 
-std::string unchecked(const std::string& observed, int rules = 6) {
+std::string unchecked(const std::string& observed, int64_t rules = kRules) {
   const History history = history_of(
       "0 invoke write k 1\n0 ok write k 1\n" + observed,
       fmt::format(
-          R"({{"spec":{{}},"rules":{},"nodes":["n1","n2","n3"],"checkers":["member-agreement","node-exits"]}})",
+          R"({{"workload":"register","rules":{},"nodes":["n1","n2","n3"],"checkers":["member-agreement","node-exits"]}})",
           rules));
   return unchecked_summary(unchecked_in(*check_history(history, {}, {})));
 }
@@ -26,7 +27,11 @@ TEST(FactTable, AHashIsCheckedOnlyBesideAnotherAtItsIndex) {
   const std::string first = hash(1, 7) + hash(2, 7) + hash(3, 8);
   EXPECT_EQ(unchecked(first), "1 replica's hash");
   EXPECT_EQ(unchecked(first + hash(1, 8)), "");
-  EXPECT_EQ(unchecked(first, 5), "");
+}
+
+TEST(FactTable, ARunWithoutTheRecoveryCheckIsNotFailedForIt) {
+  EXPECT_EQ(unchecked("", 3), "1 source");
+  EXPECT_EQ(unchecked("", 4), "");
 }
 
 TEST(FactTable, CountsWhatNoRuleExplains) {

@@ -48,7 +48,7 @@ Result<std::vector<std::string>> extra_checker_names(const HistoryHeader& header
   if (list.is_null()) {
     // Older versions recorded a script's watches without naming their checker.
     if (header.workload == "script" && shares_revisions(header)) names.emplace_back("watch");
-    if (has_evidence_rules(header) && claimed::read.stated(header.raw))
+    if (names_workload(header) && claimed::read.stated(header.raw))
       names.emplace_back("fresh-reads");
     return names;
   }

@@ -3,7 +3,7 @@ assay_module(harness_cli PLANTED FOLDERS cli DEPS harness results_index)
 # Whatever links the harness links the simulator, and with it the planted bugs.
 assay_module(harness PLANTED
              FOLDERS . fill plan run trial suite suite/planning suite/executing suite/recording
-                     suite/calibrate suite/certify suite/compare suite/experiment suite/released suite/shrink
+                     suite/calibrate suite/certify suite/compare suite/experiment suite/shrink
              DEPS nemesis workloads results targets targets_backends_sim)
 assay_embed(harness harness/suite/experiment/experiments_data.h experiment_files suite/experiment/definitions/*.json)
 assay_embed(harness harness/suite/calibrate/likely_runs.h likely_case_files suite/calibrate/likely_cases.json)

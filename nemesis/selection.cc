@@ -10,27 +10,15 @@
 namespace assay {
 namespace {
 
-// Descriptions may have used a name before it was built in, so only the faults of the first release
-// keep theirs.
-bool yields_its_name(const Nemesis* nemesis) {
-  constexpr std::string_view kFirstRelease[] = {
-      "partition", "pause",      "kill",   "delay",        "loss",       "rate",
-      "reset",     "disconnect", "stall",  "power-loss",   "disk-error", "disk-full",
-      "freeze",    "crash-loop", "starve", "memory-limit", "clock"};
-  return std::ranges::count(kFirstRelease, nemesis->kind()) == 0;
-}
-
 std::string option_prefix(const Nemesis& nemesis) { return fmt::format("{}.", nemesis.kind()); }
 
 }  // namespace
 
 const Nemesis* find_nemesis(std::string_view kind,
                             const std::vector<std::shared_ptr<Nemesis>>& custom) {
-  const Nemesis* built_in = find_nemesis(kind);
-  if (built_in != nullptr && !yields_its_name(built_in)) return built_in;
   for (const auto& fault : custom)
     if (fault->kind() == kind) return fault.get();
-  return built_in;
+  return find_nemesis(kind);
 }
 
 const Nemesis& standard_nemesis(FaultEffect effect) {
@@ -43,18 +31,6 @@ const Nemesis& standard_nemesis(FaultEffect effect) {
 const Nemesis* stand_in_for(const Nemesis& nemesis) {
   if (&nemesis == &power_loss_nemesis()) return &kill_nemesis();
   return &nemesis == &power_loss_point_nemesis() ? &crash_point_nemesis() : nullptr;
-}
-
-bool is_in_second_release(const Nemesis& nemesis) {
-  constexpr std::string_view kAdded[] = {"disk-delay", "membership", "upgrade", "messages",
-                                         "corruption"};
-  if (find_nemesis(nemesis.kind()) != &nemesis) return !nemesis.is_action();
-  return !yields_its_name(&nemesis) || std::ranges::count(kAdded, nemesis.kind()) > 0;
-}
-
-bool is_in_fourth_release(const Nemesis& nemesis) {
-  return is_in_second_release(nemesis) || &nemesis == &crash_point_nemesis() ||
-         &nemesis == &power_loss_point_nemesis();
 }
 
 const Nemesis& crash_points_nemesis() { return power_loss_point_nemesis(); }

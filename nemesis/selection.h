@@ -9,7 +9,8 @@
 
 namespace assay {
 
-// The fault that a name means for a target with these custom faults; nullptr if there is none.
+// The fault that a name means for a target: a custom one before a built-in one; nullptr if there is
+// none.
 const Nemesis* find_nemesis(std::string_view kind,
                             const std::vector<std::shared_ptr<Nemesis>>& custom);
 
@@ -35,10 +36,6 @@ void set_options(FaultSettings& run_settings, const Nemesis& nemesis, const Faul
 
 // The fault that only crashes a store where this one also cuts its power; nullptr if there is none.
 const Nemesis* stand_in_for(const Nemesis& nemesis);
-
-// Whether the second release had this fault. Its certificates cannot include a later one.
-bool is_in_second_release(const Nemesis& nemesis);
-bool is_in_fourth_release(const Nemesis& nemesis);  // 23ccaf09
 
 // The harsher of the faults that explore crash points. The other one is its stand-in.
 const Nemesis& crash_points_nemesis();

@@ -78,16 +78,11 @@ TEST(FaultOptions, AdaptToTheSite) {
   EXPECT_EQ(adapted(delay_nemesis(), {.proxies = true}, {{"reorder", "true"}}).size(), 0U);
 }
 
-TEST(FaultSelection, OnlyLaterFaultsYieldTheirNames) {
-  std::vector<std::string_view> yielding;
-  for (const Nemesis* nemesis : all_nemeses()) {
-    std::vector<std::shared_ptr<Nemesis>> custom;
-    custom.push_back(own_nemesis({.kind = std::string(nemesis->kind())}));
-    if (find_nemesis(nemesis->kind(), custom) != nemesis) yielding.push_back(nemesis->kind());
-  }
-  EXPECT_EQ(all_nemeses().size() - yielding.size(), 17U) << "the first release had so many faults";
-  for (const char* later : {"disk-delay", "membership", "upgrade", "messages", "corruption"})
-    EXPECT_EQ(std::ranges::count(yielding, later), 1) << later;
+TEST(FaultSelection, ACustomFaultComesBeforeABuiltInOneOfItsName) {
+  std::vector<std::shared_ptr<Nemesis>> custom;
+  custom.push_back(own_nemesis({.kind = "freeze"}));
+  EXPECT_EQ(find_nemesis("freeze", custom), custom[0].get());
+  EXPECT_EQ(find_nemesis("clock", custom), find_nemesis("clock"));
 }
 
 }  // namespace

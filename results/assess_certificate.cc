@@ -9,23 +9,13 @@
 namespace assay {
 namespace {
 
-// Under the first rules, a run without a safety violation counted only through the clauses.
-void count_through_clauses_only(RunEvidence& run) {
-  if (run.completion == Status::kVacuous || run.completion == Status::kUnknown)
-    run.completion = Status::kValid;
-  if (run.completion == Status::kFailed) run.completion = Status::kVacuous;
-  std::erase_if(run.findings, [](const RunFinding& finding) {
-    return finding.status == Status::kBlocked && finding.violates.empty();
-  });
-}
-
 void add_certificate_caveats(const Certificate& certificate, Conclusion& conclusion) {
   if (certificate.simulated) conclusion.reason.insert(0, "in simulation, ");
   const CertificateBudget& budget = certificate.budget;
   const std::string stop = stop_text(budget.stop.value_or(SuiteStop{}));
   // Nobody chose that end, so the runs so far are no pass.
-  if (conclusion.verdict == Status::kValid && certificate.rules >= CertificateRules::kNamedGaps &&
-      budget.stop && budget.stop->cause >= StopCause::kSignal) {
+  if (conclusion.verdict == Status::kValid && budget.stop &&
+      budget.stop->cause >= StopCause::kSignal) {
     conclusion.verdict = Status::kUnknown;
     conclusion.reason.insert(0, "unfinished: so far ");
   }
@@ -125,8 +115,6 @@ void assess_certificate(Certificate& certificate, const KnownFailures& known) {
       runs.push_back(attempt->full_evidence());
       runs.back().superseded |= attempt != &cell;
       runs.back().undetected = undetected[cell.workload];
-      if (certificate.rules == CertificateRules::kClausesOnly)
-        count_through_clauses_only(runs.back());
     }
   }
   Assessment& assessment = certificate.assessment;
@@ -134,11 +122,6 @@ void assess_certificate(Certificate& certificate, const KnownFailures& known) {
       assess(certificate.obligations, runs, known, certificate.untestable, certificate.inventory);
   add_certificate_caveats(certificate, assessment.actual);
   add_certificate_caveats(certificate, assessment.apart_from_known);
-  if (certificate.rules >= CertificateRules::kObligations) return;
-  // Earlier rules had no such status.
-  for (GuaranteeResult& row : assessment.actual.guarantees)
-    if (row.status == Status::kNotTested)
-      row.status = row.accepted ? Status::kValid : Status::kVacuous;
 }
 
 std::vector<std::string> limits_of(const Certificate& certificate, Guarantee guarantee) {

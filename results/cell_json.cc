@@ -1,6 +1,7 @@
 // The stored form of one run of a suite: a line of cells.jsonl, and an item of a certificate's
 // "cells".
 #include "results/assessment/released.h"
+#include "results/json_lists.h"
 #include "results/stored_forms.h"
 
 namespace assay {
@@ -57,9 +58,9 @@ void take_clauses(const Value& stored, CertificateCell& cell) {
 
 // An earlier release stored no evidence, and only one kind of diagnostic rerun.
 void take_released(const Value& stored, CertificateCell& cell) {
-  cell.released_evidence = !stored["evidence"].is_object();
-  if (cell.released_evidence) {
-    cell.evidence = released_evidence(read_json_as<Status>(stored["word"]), cell.clauses);
+  if (!stored["evidence"].is_object()) {
+    cell.evidence = released_evidence(read_json_as<Status>(stored["word"]),
+                                      texts_in(stored["fingerprints"]), cell.clauses);
     for (const auto& [kind, count] : read_json_as<Counts>(stored["bit"]))
       cell.evidence.faults.push_back(released_tally(kind, count, stored["healed"].int_or(kind, 0)));
   }
@@ -120,12 +121,11 @@ void cell_fields(JsonFields& f, CertificateCell& x) {
   add_requirements(f, x.requirements);
   f(kAlways, "rechecked", x.rechecked);
   f(kIfSet, "lost_host", x.lost_host);
-  if (f.wants(!x.evidence.findings.empty() && !x.released_evidence)) {
+  if (f.wants(!x.evidence.findings.empty())) {
     f.derived(kAlways, "fingerprints", [&] { return fingerprints(x.evidence.findings); });
     f.derived(kAlways, "fully_checked", [&] { return x.evidence.completion < Status::kUnknown; });
   }
-  if (f.wants(!x.released_evidence))
-    f(kAlways, "evidence", x.evidence, "what the assessment takes from this run");
+  f(kAlways, "evidence", x.evidence, "what the assessment takes from this run");
   f(kIfSet, "earlier_attempts", x.earlier_attempts, "of the same form, oldest first",
     ListForm{described_as(R"({"type": "object"})")});
   if (f.source() != nullptr) take_released(*f.source(), x);

@@ -11,6 +11,7 @@
 
 #include "checkers/cluster/extent.h"
 #include "checkers/history/error.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/value.h"
 #include "results/assessment/assess.h"
 #include "results/code_coverage.h"
@@ -39,7 +40,6 @@ struct CertificateCell {
   std::string rerun;         // the command
   int64_t ok = 0, fail = 0, info = 0;
   RunEvidence evidence;            // its members up to `purpose`; see full_evidence()
-  bool released_evidence = false;  // read from an earlier release's record (assessment/released.h)
   std::map<Guarantee, RunStatus> clauses;   // those that this run says something about
   std::map<std::string, int64_t> coverage;  // situation -> times reached
   CoveredSpaces spaces;
@@ -63,17 +63,6 @@ struct CertificateCell {
 // Sums the coverage of all attempts against the target.
 std::map<std::string, int64_t> total_coverage(const std::vector<CertificateCell>& cells);
 CoveredSpaces total_spaces(const std::vector<CertificateCell>& cells);
-
-// How a certificate's verdict follows from its runs. `assay verify` applies the recorded rules.
-enum class CertificateRules {
-  kClausesOnly = 1,    // blocked, unknown and vacuous runs count only through the clauses
-  kWorstTestCase = 2,  // never better than the worst test case
-  kObligations = 3,    // the claims decide what must be tested, and a finding's kind what it violates
-  kAudit = 4,          // the same, over runs that end with the final audit (checkers/history/rules.h)
-  kInventory = 5,      // all that the store declares must be tested, or be named
-  kEvidence = 6,       // unchecked facts and undetected planted errors are no evidence
-  kNamedGaps = 8,      // only the user accepts a gap; 7 changed the checks of runs alone
-};
 
 // A test case of the first round, as the suite planned it.
 struct PlannedCase {
@@ -108,7 +97,7 @@ struct NightlyCoverage {
 };
 
 struct Certificate {
-  CertificateRules rules = CertificateRules::kNamedGaps;
+  int64_t rules = kRules;  // by which it was judged
   std::string target;
   std::map<std::string, std::string> settings;
   std::string profile;   // quick, release, nightly, or the name of a file
@@ -137,10 +126,11 @@ struct Certificate {
   std::vector<std::string> unmatched_names = {};       // likewise
   std::vector<report::FailureStory> stories;      // of the first new failures; likewise
 
+  bool is_older() const { return rules < kRules; }
   Status verdict() const { return assessment.actual.verdict; }
 };
 
-// Fills in `assessment` from the obligations, the cells and the requirements, under `rules`.
+// Fills in `assessment` from the obligations, the cells and the requirements.
 void assess_certificate(Certificate& certificate, const KnownFailures& known);
 
 // "stopped by a signal after 6 s of 10 min"; empty without a cause.

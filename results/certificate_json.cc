@@ -2,7 +2,6 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
-#include "results/assessment/reservations.h"
 #include "results/json_lists.h"
 #include "results/stored_forms.h"
 
@@ -175,8 +174,7 @@ void subject_fields(JsonFields& f, Certificate& x) {
 }
 
 void scope_fields(JsonFields& f, Certificate& x) {
-  if (f.wants(x.rules >= CertificateRules::kInventory))
-    f(kAlways, "inventory", x.assessment.actual.inventory, "all that there is to test");
+  f(kAlways, "inventory", x.assessment.actual.inventory, "all that there is to test");
   f.derived(kAlways, "exclusions", [&] { return x.inventory.exclusions(); });
   f.derived(kAlways, "not_exercised", [&] { return all_limits(x); });
   f.derived(kAlways, "untested_claims", [&] {
@@ -199,11 +197,8 @@ void certificate_fields(JsonFields& f, Certificate& x) {
   f.allow_no_others();
   subject_fields(f, x);
   scope_fields(f, x);
-  f.through(
-      kAlways, "rules", [&] { return static_cast<int>(x.rules); },
-      [&](int rules) { x.rules = static_cast<CertificateRules>(rules); },
-      "by which it was judged; the changelog lists them",
-      described_as(R"({"enum": [1, 2, 3, 4, 5, 6, 8]})"));
+  f(kAlways, "rules", x.rules, "the version of the rules by which it was judged",
+    RangeForm{1, kRules});
   f.through(
       kIfSet, "reservations", [&] { return assessment.actual.reservations(); },
       [&](Texts all) { assessment.actual.unchecked = std::move(all); },
@@ -235,8 +230,7 @@ void certificate_fields(JsonFields& f, Certificate& x) {
     OptionalForm{RecordForm{stop_fields}});
   f(kAlways, "obligations", x.obligations,
     "per guarantee: why it is not claimed, or the checks and faults that it requires");
-  if (f.wants(x.rules >= CertificateRules::kNamedGaps))
-    f(kIfSet, "allow_untested", x.untestable.allowed, "what a valid verdict may leave untested");
+  f(kIfSet, "allow_untested", x.untestable.allowed, "what a valid verdict may leave untested");
   add_untestable_faults(f, x.untestable);
   f(kRequired, "clauses", assessment.actual.guarantees, "",
     ListForm{RecordForm{[&](JsonFields& of, GuaranteeResult& row) { row_fields(of, row, x); }}});
@@ -248,38 +242,6 @@ void certificate_fields(JsonFields& f, Certificate& x) {
   f.derived(
       kIfSet, "digest", [] { return std::string(); },
       "the hash of all other fields; it reveals edits, but is no signature");
-}
-
-// A certificate of an earlier release has its obligations only in its rows. It accepted every fault
-// that was not possible, and named a test case after any token kind but the usual one.
-void recover_obligations(Certificate& certificate) {
-  for (const GuaranteeResult& row : certificate.assessment.actual.guarantees) {
-    Obligation& obligation =
-        certificate.obligations.guarantees.emplace_back(Obligation{row.guarantee});
-    if (row.status == Status::kNotClaimed) obligation.not_claimed = "the store does not claim it";
-    obligation.checks.emplace(info_of(row.guarantee).id);
-    for (const RequiredFaultResult& required : row.faults) {
-      obligation.faults.push_back(required.fault);
-      if (!required.untestable) continue;
-      certificate.untestable.reasons[required.fault] = "not possible here";
-      certificate.untestable.allowed.emplace(required_fault_name(required.fault));
-    }
-  }
-  std::vector<std::string>& kinds = certificate.obligations.token_kinds = {""};
-  for (const CertificateCell& cell : certificate.cells) {
-    if (cell.token_kind.empty() || std::ranges::count(kinds, cell.token_kind) > 0) continue;
-    (cell.id.ends_with(cell.token_kind) ? kinds.emplace_back() : kinds.front()) = cell.token_kind;
-  }
-}
-
-// Earlier releases accepted every gap but a required fault or an item that was not reached.
-void recover_allowed_gaps(Certificate& certificate) {
-  std::set<std::string>& allowed = certificate.untestable.allowed;
-  allowed.merge(all_unchecked_gaps());
-  for (const Obligation& one : certificate.obligations.guarantees)
-    allowed.insert(row_id(one.guarantee, one.level));
-  for (const ItemId& id : certificate.inventory.declared(ItemStatus::kImpossible))
-    if (!parse_required_fault(id.name)) allowed.insert(id.name);
 }
 
 }  // namespace
@@ -304,7 +266,7 @@ Result<Certificate> certificate_from_value(const Value& value, const std::string
     if (!parse_guarantee(clause.text_or("id", "")))
       return input_error(name + ": expected the id of a guarantee, found " +
                          clause["id"].to_json());
-  Certificate certificate{.rules = CertificateRules::kClausesOnly};
+  Certificate certificate{.rules = 1};  // which had no number
   RecordForm{certificate_form::certificate_fields}.read(value, certificate);
   Conclusion& actual = certificate.assessment.actual;
   if (!value["inventory"].is_object())
@@ -312,13 +274,6 @@ Result<Certificate> certificate_from_value(const Value& value, const std::string
         Inventory::from_lists(texts_in(value["exclusions"]), texts_in(value["unmapped_roles"]));
   certificate.inventory = actual.inventory;
   certificate.assessment.apart_from_known = actual;
-  if (certificate.rules < CertificateRules::kObligations) {
-    certificate.obligations = {};
-    certificate.untestable = {};
-    certificate_form::recover_obligations(certificate);
-  }
-  if (certificate.rules < CertificateRules::kNamedGaps)
-    certificate_form::recover_allowed_gaps(certificate);
   return certificate;
 }
 

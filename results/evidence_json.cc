@@ -46,7 +46,6 @@ static void fields(JsonFields& f, RunFinding& x) {
   using enum FieldPresence;
   f(kSparse, "word", x.status);
   f(kSparse, "fingerprint", x.fingerprint);
-  f(kSparse, "released", x.released, "the fingerprint of earlier releases");
   f(kSparse, "consequence", x.consequence, "another violation explains it");
   f(kSparse, "violates", x.violates);
   f(kSparse, "suspects", x.suspects);

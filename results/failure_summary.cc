@@ -32,7 +32,7 @@ FailureSummary summarize_failures(std::span<const RunEvidence> runs, const Known
         group.status = entry->expired ? FailureStatus::kExpired : FailureStatus::kKnown;
       }
       group.entry.fingerprint = name;
-      if (name != finding.released_spelling() && name == finding.released &&
+      if (name != finding.fingerprint &&
           std::ranges::count(group.covered, finding.fingerprint) == 0)
         group.covered.push_back(finding.fingerprint);
       if (of_run.insert(&group).second && (group.runs.empty() || !run.purpose.control_run))

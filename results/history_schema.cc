@@ -17,7 +17,7 @@ constexpr std::string_view kHeader = R"json({
     "time_unit": {"const": "ns"},
     "target": {"type": "string"},
     "workload": {"type": "string"},
-    "rules": {"title": "by which the run is judged", "type": "integer"},
+    "rules": {"title": "the version of the rules under which it was recorded", "type": "integer"},
     "checkers": {"$ref": "#/$defs/texts"},
     "extra_checkers": {"$ref": "#/$defs/texts"},
     "sequences": {"$ref": "#/$defs/texts"},

@@ -1,6 +1,7 @@
 #include "results/known_failures.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 
@@ -21,6 +22,33 @@ std::optional<std::time_t> end_of_utc_day(const std::string& date) {
   if (date != fmt::format("{:04}-{:02}-{:02}", day.tm_year + 1900, day.tm_mon + 1, day.tm_mday))
     return std::nullopt;
   return start + kSecondsPerDay;
+}
+
+std::vector<FinerForm> finer_forms_of(const std::string& fingerprint) {
+  static const std::map<std::string, std::vector<FinerForm>> forms = {
+      {"divergent-history", {{"divergent-history/*"}}},
+      {"isolation", {{"isolation/*"}}},
+      {"lock", {{"lock/blocked"}}},
+      {"lost-write", {{"lost-write/update"}, {"dirty-read", "durable"}}},
+      {"non-linearizable",
+       {{"non-linearizable/cas"},
+        {"lost-write", "version-order"},
+        {"dirty-read", "version-order"},
+        {"dirty-read", "linearizable"},
+        {"stale-read", "version-order"},
+        {"stale-read", "linearizable"},
+        {"stale-read", "fresh-reads"}}},
+      {"raft-invariant", {{"raft-invariant/*"}}},
+      {"stale-read", {{"revision-decreased"}}},
+      {"unavailable", {{"unreadable"}}}};
+  return forms.contains(fingerprint) ? forms.at(fingerprint) : std::vector<FinerForm>();
+}
+
+// The fingerprint of a panic once had this prefix. Before a `*` it stays, because "crash: *" would
+// accept every crash.
+void drop_panic_prefix(std::string& name) {
+  if (name.starts_with("crash: panic: ") && !name.starts_with("crash: panic: *"))
+    name.replace(0, std::size("crash: panic:"), "crash: ");
 }
 
 }  // namespace
@@ -70,9 +98,13 @@ Result<KnownFailures> parse_known_failures(const std::string& text, const std::s
       *list = texts_in(item[name]);
       if (std::ranges::count(*list, "") > 0) return refuse(name, "non-empty strings");
     }
+    drop_panic_prefix(entry.fingerprint);
+    std::ranges::for_each(entry.symptoms, drop_panic_prefix);
+    std::ranges::for_each(entry.secondary, drop_panic_prefix);
     if (entry.symptoms.empty()) {
+      entry.finer_forms = finer_forms_of(entry.fingerprint);
       if (entry.fingerprint.empty()) return refuse("fingerprint", "a non-empty string");
-      if (!single.insert(entry.fingerprint).second)
+      if (!single.emplace(item.text_or("fingerprint", "")).second)
         return refuse("fingerprint", "each fingerprint only once");
     } else {
       if (item["fingerprint"].is_string())

@@ -9,9 +9,14 @@
 
 namespace assay {
 
+// A fingerprint that was split off a coarser one. Both members are patterns.
+struct FinerForm {
+  std::string pattern;
+  std::string check = "*";  // that found it
+};
+
 struct KnownFailure {
-  // Without `symptoms`, it matches itself and the finer fingerprints that have replaced it. With
-  // them, it only names the entry.
+  // Without `symptoms`, it matches itself and its finer forms. With them, it only names the entry.
   std::string fingerprint;
   std::string reason;
   std::string expires;  // the last day on which it applies, "2027-01-31" in UTC; empty: never
@@ -20,6 +25,7 @@ struct KnownFailure {
   std::vector<std::string> symptoms, secondary;
   // Limits, unless empty: test cases, and kinds of fault of which one must come before the finding.
   std::vector<std::string> cases, faults;
+  std::vector<FinerForm> finer_forms;
 };
 
 // As in the file, on one line.

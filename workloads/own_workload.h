@@ -32,8 +32,7 @@ struct OwnWorkloadDesign {
   std::string checker;                 // empty: the program checks
   Value::Object header;                // what that checker needs
   std::shared_ptr<WorkloadProgram> program;
-  Nanos key_life = {};           // the longest time to live, which the final reads wait for
-  bool yields_its_name = false;  // to a program, because descriptions could use it before
+  Nanos key_life = {};  // the longest time to live, which the final reads wait for
 };
 
 class OwnWorkload final : public Workload {

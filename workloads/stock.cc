@@ -103,8 +103,7 @@ std::vector<OwnWorkloadDesign> stock_workloads(Replicas replicas) {
            },
        .checker = "ttl",
        .header = {{model, "ttl"}},
-       .key_life = kKeyLifeMax,
-       .yields_its_name = true}};
+       .key_life = kKeyLifeMax}};
 }
 
 }  // namespace assay

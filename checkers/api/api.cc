@@ -10,7 +10,6 @@
 #include "checkers/facts.h"
 #include "checkers/findings.h"
 #include "checkers/history/formatting.h"
-#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -88,8 +87,7 @@ class ApiAudit {
       if (ordered || !result.violation) return result;
       // Revisions that are no order would make right answers look wrong.
       result.violation->kind = ViolationKind::kRevision;
-      if (goes_on_)
-        result.undecided = "answers cannot be checked once their revisions are out of order";
+      result.undecided = "answers cannot be checked once their revisions are out of order";
       return result;
     });
   }
@@ -111,7 +109,7 @@ class ApiAudit {
       while (true) {
         const ReplayResult result = replay(prefix);
         take(name, result);
-        if (!goes_on_ || !result.violation || !result.undecided.empty()) break;
+        if (!result.violation || !result.undecided.empty()) break;
         prefix.reported.insert(result.violation->kind);
         // Wrong watches must not decide which indeterminate writes took effect.
         if (result.violation->kind == ViolationKind::kWatch) prefix.watches.clear();
@@ -162,7 +160,7 @@ class ApiAudit {
                        {"indeterminate writes", indeterminate},
                        {"of these, took effect", resolved_},
                        {"possible states, at most", states_max_}};
-    if (goes_on_ && verdict_.safety == Safety::kInvalid && rejected > 0)
+    if (verdict_.safety == Safety::kInvalid && rejected > 0)
       verdict_.add({.name = "rejected-calls",
                     .safety = Safety::kUnknown,
                     .reason = "the store rejected calls that its claims allow"});
@@ -185,7 +183,6 @@ class ApiAudit {
   const History& history_;
   const Calls& calls_;
   const Budget& budget_;
-  const bool goes_on_ = !is_released_run(history_.header());
   std::map<std::string_view, PrefixCalls> prefixes_;
   std::map<ViolationKind, size_t> found_;
   int64_t resolved_ = 0, states_max_ = 0;

@@ -258,7 +258,7 @@ class LeaseChecker final : public Checker {
         break;
       }
       auto flaw = lease.check(disturbances);
-      if (!flaw && has_evidence_rules(history.header())) flaw = lease.check_entries();
+      if (!flaw && names_workload(history.header())) flaw = lease.check_entries();
       expired += lease.has_expired();
       if (flaw && ++found[flaw->variant] <= kListedLeases)
         verdict.add(verdict_of(history, *flaw, prefix));

@@ -6,7 +6,6 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/routing.h"
-#include "checkers/history/rules.h"
 #include "checkers/history/topology.h"
 #include "checkers/history/vocabulary.h"
 
@@ -184,7 +183,7 @@ std::optional<Operation> rejected_read(const History& history, const FinalReadAu
   std::set<Symbol> unread;
   for (const Unserved& one : reads.unread)
     if (!one.served_elsewhere) unread.insert(one.kind);
-  if (unread.empty() || !has_excuse_rules(history.header())) return std::nullopt;
+  if (unread.empty()) return std::nullopt;
   const std::vector<ClientRequest> requests = client_requests(history);
   const Topology topology(history.header());
   const bool has_shards = std::ranges::any_of(

@@ -10,7 +10,6 @@
 #include "checkers/cluster/host_trouble.h"
 #include "checkers/cluster/incidents.h"
 #include "checkers/cluster/recovery_time.h"
-#include "checkers/cluster/released_availability.h"
 #include "checkers/cluster/service_gaps.h"
 #include "checkers/cluster/shortfall.h"
 #include "checkers/fact_table.h"
@@ -39,7 +38,7 @@ class ProgressCheck {
       if (fault.healed && !fault.planned) last_heal_ = std::max(last_heal_, fault.healed_at);
     // The final heal gives a node its time anew, so a run that ended before it has had no audit.
     const bool had_no_audit = audit_begin_ == Nanos{} && !header_.faults.empty() &&
-                              has_segment_rules(header_) && !ended_early(history).empty();
+                              names_workload(header_) && !ended_early(history).empty();
     audit_begin_ = had_no_audit ? kNever : std::max(audit_begin_, last_heal_);
   }
 
@@ -52,9 +51,9 @@ class ProgressCheck {
     note_action_gaps();
     audit_operations();
     audit_final_reads();
-    if (has_evidence_rules(header_)) audit_error_rates();
+    if (names_workload(header_)) audit_error_rates();
     report_stuck_clients(history_, verdict_);
-    if (has_claim_rules(header_)) count_errors(history_, requests_, audit_begin_, verdict_);
+    count_errors(history_, requests_, audit_begin_, verdict_);
     verdict_.facts.emplace_back("threshold gap_ms_max", std::to_string(to_ms(gap_max_)));
     if (verdict_.progress > Progress::kOk) return std::move(verdict_);
     verdict_.progress = seen_.empty() ? Progress::kNotDue : Progress::kOk;
@@ -109,7 +108,7 @@ class ProgressCheck {
       longest_for_writes_ = std::max(longest_for_writes_, one.gap.length());
     // A single kind may depend on writes, as a dequeue or a read through the log does. That is no
     // excuse for reads while writes are served.
-    const bool always_wrote = longest_for_writes_ <= gap_max_ && has_excuse_rules(header_);
+    const bool always_wrote = longest_for_writes_ <= gap_max_;
     for (const std::string_view name : kinds) {
       const auto of_kind = [kind = Symbol(name)](const ClientRequest& one) {
         return one.kind == kind;
@@ -117,7 +116,7 @@ class ProgressCheck {
       const bool owed_as_read =
           always_wrote && (name == f::read.text() || name == f::log_poll.text());
       report_outages(std::string(name) + where, service(of_kind), owed_as_read ? reads : writes,
-                     shard, Asked::kEveryNode, has_claim_rules(header_) ? Symbol(name) : Symbol());
+                     shard, Asked::kEveryNode, Symbol(name));
     }
     for (const Outage& one : all.outages(reads, kNever))
       longest_ = std::max(longest_, one.gap.length());
@@ -299,9 +298,8 @@ class ProgressCheck {
   void audit_operations() {
     AuditLedger ledger(topology_.client_nodes().size());
     Nanos first_served = kNever;
-    const bool covers_shards = has_claim_rules(header_), covers_size = audit_largest_value();
-    for (ClientRequest request : requests_) {
-      if (!covers_shards) request.shard = -1;
+    const bool covers_size = audit_largest_value();
+    for (const ClientRequest& request : requests_) {
       if (request.begin >= audit_begin_ &&
           (covers_size || request.audit != AuditWrite::kLargestValue))
         ledger.add(request);
@@ -346,8 +344,7 @@ class ProgressCheck {
       attempts += requests_[id].outcome != RequestOutcome::kRedirected;
       timeouts += history_[id].error_class() == timeout;
     }
-    const bool timed_out =
-        has_segment_rules(header_) && !stored ? mostly_timed_out(timeouts, attempts) : timeouts > 0;
+    const bool timed_out = stored ? timeouts > 0 : mostly_timed_out(timeouts, attempts);
     if (stored) verdict_.counts.emplace_back(count_name::kLargestValuesStored, 1);
     if (timed_out && !stored)
       verdict_.facts.emplace_back(
@@ -404,8 +401,7 @@ class ProgressCheck {
     if (std::ranges::count(verdict_.anomalies, nodes, &Anomaly::nodes) > 0) return;
     // If others serve what this node does not, the links among them explain nothing.
     ClusterTimeline timeline = timeline_;
-    if (one.served_elsewhere && !one.node.empty() && !topology_.has_groups() &&
-        has_excuse_rules(header_))
+    if (one.served_elsewhere && !one.node.empty() && !topology_.has_groups())
       std::erase_if(timeline.backoffs, [&](const FaultInterval& backoff) {
         return backoff.cut.front().first != one.node && backoff.cut.front().second != one.node;
       });
@@ -445,8 +441,7 @@ class Availability : public Checker {
       return {.name = "availability",
               .safety = Safety::kVacuous,
               .reason = "the history has no client operations"};
-    return is_released_run(history.header()) ? released_availability(history)
-                                             : ProgressCheck(history).run();
+    return ProgressCheck(history).run();
   }
 };
 

@@ -3,9 +3,11 @@
 
 #include "checkers/cluster/incidents.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/history_io.h"
 #include "checkers/history/test_history.h"
 #include "checkers/registry.h"
 #include "checkers/testing/run_script.h"
+#include "checkers/testing/testing_paths.h"
 
 namespace assay::availability_test {
 namespace {
@@ -25,7 +27,7 @@ std::string hits(const char* node) {
 Verdict checked(const Script& script, const std::string& members = "",
                 const Checker& checker = availability_checker()) {
   return checker.check(
-      history_of(script.text(), R"({"rules":4,"nodes":["n1","n2","n3"])" + members + "}"), {});
+      history_of(script.text(), R"({"rules":8,"nodes":["n1","n2","n3"])" + members + "}"), {});
 }
 
 // Each node is asked for each kind twice a second for 30 s. Some fail between the given seconds.
@@ -71,6 +73,40 @@ TEST(Outages, OfOneKindBlockIfEveryNodeWasAsked) {
               HasSubstr("no cas succeeded from 5.1 s"));
   EXPECT_EQ(checked(failing(5, 13, kAll, {"write", "cas"}, "not-leader")).word(), kBlocked);
   EXPECT_EQ(checked(failing(5, 13, kAll, {"cas"}, "mismatch")).word(), kValid);
+}
+
+TEST(Outages, OfWritesAreNotEndedByDeletes) {
+  Script script = failing(5, 13, kAll, {"write", "cas"});
+  for (int64_t at = 5200; at < 13'000; at += 500) script.op(at, at + 1, "delete", "n1");
+  EXPECT_EQ(checked(script).word(), kBlocked);
+}
+
+TEST(Outages, CountOnlyForThoseWhoAskAMajority) {
+  const auto word = [](const char* node, const char* fault, const std::string& effect) {
+    Script script;
+    script.load(100, 100, 50, kAll)
+        .fault(fault, 5200, 15'000, effect)
+        .op(6000, 14'000, "read", node, "info")
+        .load(15'100, 100, 20, kAll);
+    return checked(script).word();
+  };
+  const std::string cut = R"({"victims":["n3"],"cut":[["n1","n3"],["n3","n1"],["n2","n3"],)"
+                          R"(["n3","n2"]],"installed":true,"bit":true})";
+  EXPECT_EQ(word("n1", "partition", cut), kBlocked);
+  EXPECT_EQ(word("n3", "partition", cut), kValid);
+  EXPECT_EQ(word("n1", "kill", R"({"victims":["n1","n2","n3"],"installed":true,"bit":true})"),
+            kValid);
+}
+
+TEST(Outages, IncludeARunWithoutAnyProgress) {
+  EXPECT_EQ(checked(failing(0, 99)).word(), kBlocked);
+}
+
+TEST(Outages, DoNotIncludeTheIdleTimeOfARecordedRun) {
+  const auto history = read_history(source_dir() + "/checkers/testdata/false-blocked.jsonl.gz");
+  ASSERT_TRUE(history.ok()) << history.error().message;
+  const Verdict verdict = availability_checker().check(*history, {});
+  EXPECT_EQ(verdict.progress, Progress::kOk) << verdict.reason;
 }
 
 TEST(Outages, DoNotIncludeRedirectsToALeaderThatWasNotAsked) {
@@ -158,6 +194,12 @@ TEST(Excuses, NeedACauseThatCanExplainTheWholeOutage) {
   EXPECT_EQ(paused_at(13'000).word(), kBlocked);
 }
 
+TEST(Excuses, AreNamedButChangeNothingWhereProgressWasSeen) {
+  const Verdict verdict = checked(failing(0, 0).observe(10'000, "host", R"({"stall":2300000000})"));
+  EXPECT_EQ(verdict.progress, Progress::kOk);
+  EXPECT_THAT(verdict.reason, HasSubstr("host stalled 2.3 s at 7.7 s"));
+}
+
 TEST(Excuses, IncludeTheSimulatedDiskOnlyWhileItIsBusy) {
   const auto busy_until = [](int64_t end) {
     Script script = failing(5, 13);
@@ -221,6 +263,19 @@ TEST(FinalAudit, IsMetViolatedOrUndecided) {
   EXPECT_EQ(checked(catching_up(99, n2(2, 99))).word(), kUnknown);
 }
 
+TEST(FinalAudit, IsUndecidedUnderAFaultOrABackoffThatNeverEnded) {
+  const auto word = [](const char* heal) {
+    return checked(failing(1, 99, {"n2"})
+                       .fault("partition", 1000, 3000,
+                              R"({"cut":[["n1","n2"],["n2","n1"]],"installed":true,"bit":true})",
+                              heal))
+        .word();
+  };
+  EXPECT_EQ(word(R"({"healed":true})"), kBlocked);
+  EXPECT_EQ(word(R"({"healed":false})"), kUnknown);
+  EXPECT_EQ(word(R"({"healed":true,"backoff":[["n1","n2",40000000000]]})"), kUnknown);
+}
+
 TEST(FinalAudit, TellsASilentNodeFromAnUnreadableKey) {
   const auto finals = [](const char* on_n1, int64_t until) {
     Script script = failing(0, 0);
@@ -234,44 +289,41 @@ TEST(FinalAudit, TellsASilentNodeFromAnUnreadableKey) {
 }
 
 TEST(FinalAudit, AKeyIsCorruptOnlyIfANodeRejectsItBesideOthers) {
-  const auto word = [](const char* error, bool serves_later, int rules = 8) {
+  const auto word = [](const char* error, bool serves_later) {
     const std::string bad =
         fmt::format("0 invoke read a @n1 phase=final\n0 fail read a error={}\n", error);
     const std::string good = "1 invoke read b @n1 phase=final\n1 ok read b 1\n";
     const std::string script = (serves_later ? bad + good : good + bad) +
                                "observer info phase {\"phase\":\"final\"} time=20s\n" + bad;
-    const std::string header = fmt::format(
-        R"({{"spec":{{}},"rules":{},"nodes":["n1"],"timing":{{"op_timeout":1000000000}}}})", rules);
+    const std::string header = R"({"nodes":["n1"],"timing":{"op_timeout":1000000000}})";
     return readable_checker().check(history_of(script, header), {}).word();
   };
   EXPECT_EQ(word("unavailable", true), kInvalid);
   EXPECT_EQ(word("unavailable", false), kBlocked) << "the node may have failed meanwhile";
   EXPECT_EQ(word("timeout", true), kBlocked);
-  EXPECT_EQ(word("unavailable", true, 7), kBlocked) << "a stored run keeps its rules";
 }
 
-TEST(Availability, KeepsTheRulesOfARunThatAnEarlierReleaseRecorded) {
+TEST(Availability, HasOneSetOfRulesForEveryHistory) {
   const auto word = [](const char* header) {
     return availability_checker()
         .check(history_of(failing(5, 99, kAll, {"cas"}).text(), header), {})
         .word();
   };
-  EXPECT_EQ(word(R"({"nodes":["n1","n2","n3"],"spec":{}})"), kValid);
+  EXPECT_EQ(word(R"({"nodes":["n1","n2","n3"],"spec":{}})"), kBlocked);
   EXPECT_EQ(word(R"({"nodes":["n1","n2","n3"]})"), kBlocked);
   EXPECT_FALSE(availability_checker().applies(history_of("0 invoke read k\n0 ok read k 1\n")));
 }
 
 TEST(Incidents, AreErrorsAfterTheRecoveryAndFailuresOfTheClient) {
-  const auto seen = [](int64_t from, const char* error, const char* members = "") {
+  const auto seen = [](int64_t from, const char* error) {
     Verdict run;
-    run.add(checked(failing(from, from + 2, kAll, {"read"}, error), members));
+    run.add(checked(failing(from, from + 2, kAll, {"read"}, error)));
     return incidents_in(run);
   };
   EXPECT_EQ(seen(5, "unavailable"), (Incidents{.requests = 531, .errors = 12}));
   EXPECT_EQ(seen(5, "client-ended"), Incidents{.client_failures = 12});
   EXPECT_EQ(seen(0, "unavailable"), Incidents{}) << "it was still starting";
   EXPECT_EQ(seen(5, "not-leader"), Incidents{});
-  EXPECT_EQ(seen(5, "client-ended", R"(,"spec":{})"), Incidents{}) << "a run under earlier rules";
 }
 
 TEST(Availability, AStoreMayClaimToFailOverFromABrokenDisk) {

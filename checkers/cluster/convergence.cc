@@ -146,7 +146,7 @@ class Convergence : public Checker {
                             "see the availability verdict", verdict);
     const bool whole = ended_early(history).empty();
     const HistoryHeader& header = history.header();
-    if (late + excused > 0 && is_audited_run(header) && !claimed::linearizable_reads(header)) {
+    if (late + excused > 0 && records_recovery_check(header) && !claimed::linearizable_reads(header)) {
       const FinalReadAudit finals(history);
       report_unmet(history, cluster_timeline(history), {first, finals.progress, finals.end},
                    audit_time_of(header), verdict);

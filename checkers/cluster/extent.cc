@@ -34,7 +34,7 @@ std::string ClusterExtent::text() const {
 }
 
 void count_extent(const History& history, Verdict& stats) {
-  if (!has_evidence_rules(history.header())) return;
+  if (!names_workload(history.header())) return;
   std::unordered_set<Symbol> keys{Symbol()};
   for (size_t id = 0; id < history.size(); ++id)
     if (history[id].type() == OpType::kOk) keys.insert(history[id].key());

@@ -111,8 +111,6 @@ Word with_outage(Script script, const std::string& members = "") {
 TEST(Groups, TheSmallerSideOfAPartitionMayOweAnswers) {
   const Script script = partitioned({1, 2}, {3, 4, 5}, 5000, 25'000);
   EXPECT_EQ(with_outage(script, kGateways), kBlocked);
-  EXPECT_EQ(with_outage(script, kGateways + R"(,"spec":{})"), kValid)
-      << "a stored run keeps its rules";
 }
 
 Script& add_status(Script& script, const char* node, const char* role, const char* voters = "null",
@@ -285,7 +283,7 @@ TEST(Groups, EachGroupHasTermsOfItsOwn) {
 
 TEST(Groups, TheAuditNeedsAWriteOnEachShardThatKeepsItsKeys) {
   // s2 is asked too rarely for an outage, and refuses until it is asked no more.
-  const auto word = [](int until, const char* key_of_s1, int rules = 5) {
+  const auto word = [](int until, const char* key_of_s1) {
     std::string script, groups = kShards;
     std::erase(groups, '\n');
     for (int at = 0; at < 30; at += 2) {
@@ -294,12 +292,10 @@ TEST(Groups, TheAuditNeedsAWriteOnEachShardThatKeepsItsKeys) {
       if (at < until)
         script += "0 invoke write b 1 @n5\n0 fail write b 1 error=unavailable shard=s2\n";
     }
-    const std::string header = fmt::format(
-        R"({{"rules":{},"spec":{{}},"nodes":["n1","n2","n3","n4","n5"]{}}})", rules, groups);
+    const std::string header = R"({"nodes":["n1","n2","n3","n4","n5"])" + groups + "}";
     return availability_checker().check(history_of(script, header), {}).word();
   };
   EXPECT_EQ(word(30, "a"), kBlocked);
-  EXPECT_EQ(word(30, "a", 4), kValid);
   EXPECT_EQ(word(30, "b"), kValid) << "the key has moved";
   EXPECT_EQ(word(8, "a"), kValid);
 }

@@ -5,7 +5,6 @@
 
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/history/claimed.h"
-#include "checkers/history/rules.h"
 
 namespace assay {
 
@@ -35,7 +34,7 @@ Headroom headroom_in(const HistoryHeader& header, std::span<const ClientRequest>
   }
   Headroom most = Headroom::kUnproven;
   for (const auto& [kind, tally] : kinds)
-    if (tally.lead > 0 && tally.slices.size() >= kSlices && has_excuse_rules(header))
+    if (tally.lead > 0 && tally.slices.size() >= kSlices)
       most = std::max(most, kind == f::read ? Headroom::kCpu : Headroom::kCpuAndDisk);
   return most;
 }

@@ -190,7 +190,7 @@ std::optional<Verdict> check_convergence(const History& history, size_t nodes,
     }
   }
   verdict.reason = "the members did not converge after the last heal: " + why;
-  if (is_audited_run(history.header()) && ended_early(history).empty()) {
+  if (!is_foreign(history.header()) && ended_early(history).empty()) {
     report_unmet(history, cluster_timeline(history), {verdict.reason, due, history.end_time()},
                  audit_time_of(history.header()), verdict);
     return verdict;

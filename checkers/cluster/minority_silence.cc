@@ -191,7 +191,6 @@ class MinoritySilence : public Checker {
     bool write_prevented = false;  // a client that reads before it writes got no further
     const Routing routing(history.header());
     NoOpWrites no_ops(history);
-    const bool compares_writes = has_claim_rules(history.header());
     std::map<std::pair<const Span*, Symbol>, size_t> last_excused;  // by key
     std::map<std::pair<Symbol, bool>, size_t> told;
     std::set<std::pair<Symbol, bool>> keys;  // with an anomaly
@@ -222,7 +221,7 @@ class MinoritySilence : public Checker {
       if (answered && !(reads_latest && reads_ask) && no_ops.may_include(op)) {
         size_t& last = last_excused.try_emplace({span, op.key()}, id).first->second;
         previous = history[std::exchange(last, id)];
-        if (!compares_writes || !no_ops.excludes_one_of(*previous, op)) continue;
+        if (!no_ops.excludes_one_of(*previous, op)) continue;
       }
       ++asked;
       ++(reads ? reads_asked : changes_asked);
@@ -277,14 +276,14 @@ class MinoritySilence : public Checker {
   static const char* why_nothing_was_owed(const History& history, const Isolation& isolation,
                                           bool write_prevented) {
     const HistoryHeader& header = history.header();
-    if (write_prevented && is_audited_run(header))
+    if (write_prevented && !is_foreign(header))
       return "isolated nodes refused the reads that precede this workload's writes";
     const Topology topology(header);
     // A run need not isolate a router at all, so one whose clients were all waiting takes nothing
     // away.
     const auto has_clients = [&](const auto& of) {
       const bool is_router = topology[topology.group_of(of.first)].type == GroupType::kStateless;
-      return topology.serves_clients(of.first) && !(is_router && has_claim_rules(header));
+      return topology.serves_clients(of.first) && !is_router;
     };
     if (!isolation.silent.empty() &&
         (claimed::routing(header.raw) || std::ranges::none_of(isolation.silent, has_clients)))

@@ -179,18 +179,16 @@ TEST(MinoritySilence, WritesOfDifferentValuesCannotAllHaveChangedNothing) {
     const std::string op = " write k " + std::to_string(value) + " @" + node + "\n";
     return process + "invoke" + op + process + type + op;
   };
-  const auto is_invalid = [&](const std::string& during, const std::string& members = "") {
+  const auto is_invalid = [&](const std::string& during) {
     std::string script =
         write(1, "n3") + write(2, "n3") + Script().fault("partition", 1000, 5000, cut(false)).text();
     script.insert(script.rfind('\n', script.find("stop-partition")) + 1, during);
     return testing_verdicts::judged_by(minority_silence_checker(), script,
-                                       R"({"nodes":["n1","n2","n3","n4","n5"])" + members + "}")
+                                       R"({"nodes":["n1","n2","n3","n4","n5"]})")
                .safety == Safety::kInvalid;
   };
   const std::string one = write(1, "n1"), two = write(2, "n1");
   EXPECT_TRUE(is_invalid(one + two + one));
-  EXPECT_TRUE(is_invalid(one + two + one, R"(,"rules":5,"spec":{})"));
-  EXPECT_FALSE(is_invalid(one + two + one, R"(,"rules":4,"spec":{})"));
   EXPECT_FALSE(is_invalid(two + two + two));
   // The node still hears the majority.
   EXPECT_FALSE(is_invalid(two + write(1, "n3") + one));

@@ -74,7 +74,7 @@ const LogLine* explanation(const History& history, const NodeExit& exit,
 
 // A store cannot tell a file that it fails to read from a damaged one.
 bool fails_reads(const History& history, const FaultInterval& fault) {
-  if (fault.effect != FaultEffect::kDiskError || !has_claim_rules(history.header())) return false;
+  if (fault.effect != FaultEffect::kDiskError) return false;
   std::string_view call = history.header().raw["spec"]["set"].text_or(fault.kind + ".call", "");
   for (const NemesisOp& op : history.nemesis())
     if (op.invocation.time == fault.asked) call = op.invocation.value["set"].text_or("call", call);
@@ -121,7 +121,7 @@ bool is_excused_assertion(const History& history, const std::vector<FaultInterva
 
 // When the run asked for this exit; 0 if the history does not say.
 Nanos stop_requested(const History& history, const NodeExit& exit) {
-  if (!exit.expected || exit.planned || !has_excuse_rules(history.header())) return {};
+  if (!exit.expected || exit.planned) return {};
   Nanos asked = kNever;
   for (const PhaseChange& change : phase_changes(history))
     if (change.phase == "end") asked = change.begin;
@@ -249,7 +249,7 @@ class NodeExits : public Checker {
     const int64_t planned = std::ranges::count_if(exits, &NodeExit::planned);
     if (planned > 0) verdict.counts.emplace_back("exits planned", planned);
     count_allowed_exits(history, verdict);
-    if (has_evidence_rules(history.header())) {
+    if (names_workload(history.header())) {
       note_unchecked_exits(history, verdict);
       note_unknown_findings(logs, verdict);
     }
@@ -282,8 +282,7 @@ class NodeExits : public Checker {
 
 bool is_fatal_finding(const History& history, const std::vector<FaultInterval>& faults,
                       const LogLine& log) {
-  const bool runs_on_broken = log.finding == kFatalError && !is_released_run(history.header()) &&
-                              !accompanies_exit(history, log);
+  const bool runs_on_broken = log.finding == kFatalError && !accompanies_exit(history, log);
   return (is_grave(log.finding) || runs_on_broken) && !is_fail_stop(history, faults, log) &&
          !is_excused_assertion(history, faults, log);
 }

@@ -104,7 +104,7 @@ class Audit {
     audit_conflicts();
     std::set<std::string> kinds(header_.faults.begin(), header_.faults.end());
     verdict_.faults = tally_faults(history_);
-    if (is_audited_run(header_)) note_spared_nodes();
+    if (!is_foreign(header_)) note_spared_nodes();
     for (const FaultTally& tally : verdict_.faults)
       if (kinds.contains(tally.kind)) audit_faults(tally);
     if (header_.raw[kGoals].is_null()) audit_partners();
@@ -160,7 +160,7 @@ class Audit {
   bool is_owed(Nanos from, Nanos to) const {
     for (const OwedSpan& span : owed_)
       if (span.begin <= from) from = std::max(from, span.end);
-    return from >= to || is_released_run(header_);
+    return from >= to;
   }
 
   void audit_operations() {
@@ -357,10 +357,10 @@ class Audit {
     const std::vector<Symbol> members =
         paced_ ? connected_majority(header_, {fault}, fault.begin, fault.end)
                : connected_majority(header_, faults_, fault.begin, fault.end);
-    effect.majority = !members.empty() && (paced_ ? is_released_run(header_) || is_owed_under(header_, {fault})
+    effect.majority = !members.empty() && (paced_ ? is_owed_under(header_, {fault})
                                                   : is_owed(fault.begin, fault.end));
     // Without failover, most faults owe nothing, and this one may have met another that hit the primary.
-    if (!claimed::failover(header_.raw) && has_evidence_rules(header_)) effect.majority &= is_owed(fault.begin, fault.end);
+    if (!claimed::failover(header_.raw) && names_workload(header_)) effect.majority &= is_owed(fault.begin, fault.end);
     const Nanos after_end = std::min(fault.healed_at + after_heal_, history_.end_time());
     effect.majority_after =
         !connected_majority(header_, faults_, fault.healed_at + Nanos{1}, after_end).empty() &&

@@ -24,7 +24,7 @@ class Readable : public Checker {
     return "some node returns each key that the final reads ask for";
   }
   bool applies(const History& history) const override {
-    if (!is_audited_run(history.header())) return false;
+    if (!records_recovery_check(history.header())) return false;
     for (size_t id = history.size(); id-- > 0;)
       if (phase_of(history[id]) == "final") return !is_queue_call(history[id].f());
     return false;

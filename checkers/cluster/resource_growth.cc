@@ -7,7 +7,6 @@
 #include "checkers/cluster/latency.h"
 #include "checkers/cluster/soak.h"
 #include "checkers/history/formatting.h"
-#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay {
@@ -152,7 +151,7 @@ std::optional<std::vector<std::string>> measured_growth(const History& history) 
       lines.push_back(resource_growth::growth_of_node(samples, info));
   }
   std::erase(lines, "");
-  if (has_young_node && has_segment_rules(history.header())) can_tell = false;
+  if (has_young_node) can_tell = false;
   return can_tell || !lines.empty() ? std::optional(lines) : std::nullopt;
 }
 

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "checkers/history/rules.h"
-
 namespace assay {
 
 ServiceGaps::ServiceGaps(const History& history, Topology topology,
@@ -11,7 +9,7 @@ ServiceGaps::ServiceGaps(const History& history, Topology topology,
     : topology_(std::move(topology)),
       load_(history, [&](const Operation& op) { return filter(requests[op.id()]); }),
       served_{kNever},
-      requests_(requests.data(), has_claim_rules(history.header()) ? requests.size() : 0) {
+      requests_(requests) {
   for (const ClientRequest& request : requests)
     if (request.outcome == RequestOutcome::kServed && filter(request))
       served_.push_back(request.end);

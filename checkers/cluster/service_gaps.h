@@ -41,7 +41,7 @@ class ServiceGaps {
   const Topology topology_;
   const demand::Load load_;
   std::vector<Nanos> served_;                      // sorted, and ends with kNever
-  const std::span<const ClientRequest> requests_;  // of all services; none under earlier rules
+  const std::span<const ClientRequest> requests_;  // of all services
 };
 
 }  // namespace assay

@@ -11,7 +11,6 @@
 #include "checkers/facts.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/formatting.h"
-#include "checkers/history/rules.h"
 
 namespace assay {
 namespace {
@@ -36,10 +35,9 @@ std::string explaining_trouble(const History& history, Nanos from, Nanos to, Hea
 std::string broken_clients(const History& history, Nanos from, Nanos to, Symbol kind) {
   static const Symbol timeout("timeout"), refused("refused");
   std::map<std::string_view, std::set<Nanos>> failures;  // by node
-  if (has_claim_rules(history.header()))
-    for (size_t id = 0; id < history.size(); ++id)
-      if (const Operation op = history[id]; is_client_failure(op))
-        failures[op.node().text()].insert(op.return_time());
+  for (size_t id = 0; id < history.size(); ++id)
+    if (const Operation op = history[id]; is_client_failure(op))
+      failures[op.node().text()].insert(op.return_time());
   const Nanos restart = gap_max_of(history.header()) / 2;
   const auto waited_for_program = [&](const Operation& op) {
     const std::set<Nanos>& times = failures[op.node().text()];

@@ -65,10 +65,7 @@ void account_for_goals(const History& history, SoakRecord soak, bool stopped, Ve
     verdict.counts.emplace_back(kind, count);
     if (count == 0) missed.push_back(kind);
   }
-  if (!has_segment_rules(history.header())) {
-    for (const std::string& kind : missed)
-      verdict.facts.emplace_back(fact::kNotTested, kind + ": it took effect in no segment");
-  } else if (stopped) {
+  if (stopped) {
     leave_unchecked({FactKind::kSoak, fmt::format("the soak of {} stopped after {}",
                                                   history.header().raw["spec"].text_or("soak", ""),
                                                   format_duration(soak.age + history.end_time()))},
@@ -154,7 +151,7 @@ Value to_value(const SoakRecord& record) { return PlainForm().write(record); }
 
 std::optional<SoakRecord> soak_record(const HistoryHeader& header) {
   const Value& value = header.raw[kSoakMember];
-  if (!value.is_object() || !has_evidence_rules(header)) return std::nullopt;
+  if (!value.is_object() || !names_workload(header)) return std::nullopt;
   return read_json_as<SoakRecord>(value);
 }
 

@@ -25,7 +25,6 @@ TEST(AnsweredPauses, HaveNotTakenEffect) {
     const auto script = pause_of_n1(kind).op(1500, 1600, "read", "n1");
     EXPECT_FALSE(first_fault(script).bit);
     EXPECT_THAT(first_fault(script).evidence, testing::HasSubstr("n1 served a request"));
-    EXPECT_TRUE(first_fault(script, R"({"spec":{}})").bit) << "recorded under older rules";
   }
 }
 

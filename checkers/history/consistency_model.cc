@@ -12,21 +12,12 @@ std::span<const ConsistencyModel> all_consistency_models() {
   static const auto models = [] {
     std::array<ConsistencyModel, 15> all;
     for (size_t i = 0, count = 0; count < all.size(); ++i) {
-      const ConsistencyModel model{kLevelsByStrength[i / 3], static_cast<TxnOrder>(i % 3)};
+      const ConsistencyModel model{static_cast<IsolationLevel>(i / 3),
+                                   static_cast<TxnOrder>(i % 3)};
       if (model.order == TxnOrder::kAny || !has_only_plain_variant(model.level))
         all[count++] = model;
     }
     return all;
-  }();
-  return models;
-}
-
-const std::array<ConsistencyModel, 12>& consistency_models() {
-  static const auto models = [] {
-    std::array<ConsistencyModel, 12> with_variants;
-    std::ranges::remove_copy_if(all_consistency_models(), with_variants.begin(),
-                                has_only_plain_variant, &ConsistencyModel::level);
-    return with_variants;
   }();
   return models;
 }
@@ -38,7 +29,7 @@ std::string to_string(ConsistencyModel model) {
       "consistent-view",  "snapshot-isolation", "serializable"};
   if (model == ConsistencyModel()) return "strict-serializable";
   return fmt::format("{}{}", kOrders[static_cast<size_t>(model.order)],
-                     kLevels[strength_of(model.level)]);
+                     kLevels[static_cast<size_t>(model.level)]);
 }
 
 Result<ConsistencyModel> parse_consistency_model(std::string_view name) {

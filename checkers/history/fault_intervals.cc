@@ -152,7 +152,7 @@ std::vector<FaultInterval> fault_intervals(const History& history) {
         call.in_audit && call.is_done() && first != faults.end() &&
         traits_of(history.header(), call.kind).runs_once())
       first->installed = first->bit = true;
-  if (is_audited_run(history.header())) discount_answered_pauses(history, faults);
+  if (!is_foreign(history.header())) discount_answered_pauses(history, faults);
   VoterLog(history, faults).annotate(faults);
   return faults;
 }

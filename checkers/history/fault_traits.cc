@@ -84,7 +84,7 @@ FaultTraits custom_traits(FaultEffect effect) {
 
 bool is_reserved_fault_name(std::string_view kind) {
   return kind == "none" || kind == "partition" || kind == "pause" || kind == "kill" ||
-         kind == "delay";
+         kind == "delay" || kind == "power-loss";
 }
 
 bool is_reserved_action_name(std::string_view kind) {

@@ -7,7 +7,6 @@
 
 #include "checkers/history/claimed.h"
 #include "checkers/history/cluster_view.h"
-#include "checkers/history/rules.h"
 
 namespace assay {
 namespace {
@@ -190,10 +189,7 @@ std::vector<Symbol> healthy_quorum(const HistoryHeader& header, const Topology& 
       return is_majority(std::popcount(nodes), topology.nodes().size());
     return quorums.suffice(nodes) && has_enough_leaders(topology, leaders, nodes);
   };
-  // Earlier rules looked only at the largest side.
-  const uint64_t side = has_claim_rules(header)
-                            ? network.largest_clique(suffices)
-                            : network.largest_clique([](uint64_t) { return true; });
+  const uint64_t side = network.largest_clique(suffices);
   if (!suffices(side)) return {};
   std::vector<Symbol> members;
   for (uint64_t rest = side; rest != 0; rest &= rest - 1)

@@ -169,7 +169,7 @@ CurrentBalances current_balances(const History& history) {
 std::optional<Finding> wrong_balances(const History& history, const linearizable::KeyGroup& key,
                                       CurrentBalances current) {
   if (current != CurrentBalances::kUnknownStart && current != CurrentBalances::kEveryRead &&
-      has_evidence_rules(history.header())) {
+      names_workload(history.header())) {
     bank_balances::Books books(history, key);
     for (const uint32_t id : key.ids)
       if (is_observation(history, history[id]))

@@ -268,12 +268,12 @@ class Durable : public Checker {
                                          : judge_by(Register(history, track, scale), reads, latest);
       if (!found) return;
       if (counters || holds_arrays(track)) found->variant = anomaly_variant::kUpdate;
-      if (found->variant.empty() && has_segment_rules(history.header()))
+      if (found->variant.empty() && names_workload(history.header()))
         tell_stale_from_lost(history, Register(history, track, scale), reads, *found);
       findings.add(track.key, std::move(*found));
     });
     findings.conclude();
-    if (unread > 0 && has_evidence_rules(history.header()))
+    if (unread > 0 && names_workload(history.header()))
       verdict.facts.emplace_back(fact::kNotTested, "durability of " + grouped(unread) + " of " + grouped(keys + unread) + " keys: no final read returned them");
     verdict.counts = {{"keys read in the end", keys},
                       {"acknowledged writes", acknowledged},

@@ -140,7 +140,7 @@ Verdict check_eventual_counter(const History& history, const Budget& budget) {
                         return check_final_sums(history, key, budget, tally, violation);
                       });
   if (tally.earlier > 0 &&
-      !(stock_read_level(history.header()) && has_evidence_rules(history.header())))
+      !(stock_read_level(history.header()) && names_workload(history.header())))
     verdict.facts.emplace_back(
         fact::kNotTested, counted(tally.earlier, "read is", "reads are") +
                               " not marked final and may be stale; `--model counter` checks them");

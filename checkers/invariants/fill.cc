@@ -13,7 +13,6 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/item_id.h"
 #include "checkers/history/owed.h"
-#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/root_cause.h"
@@ -136,7 +135,7 @@ class FillChecker final : public Checker {
     std::vector<CopyCheck> checks = copy_checks(history);
     count_the_rest(errors, size.backups,
                    std::ranges::count(checks, CopyKind::kRestore, &CopyCheck::kind), verdict);
-    if (!size.stalled.empty() && has_segment_rules(history.header())) {
+    if (!size.stalled.empty()) {
       verdict.facts.emplace_back(fact::kRootCause, "the store stopped accepting preloaded keys");
       verdict.facts.emplace_back(fact::kRemedy, kIfFull);
     }

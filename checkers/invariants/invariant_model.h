@@ -11,7 +11,6 @@
 
 namespace assay {
 
-// New models go last, because released programs know the numbers.
 enum class InvariantModel : uint8_t {
   kCounter,
   kSetFinal,

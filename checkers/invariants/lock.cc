@@ -29,7 +29,6 @@
 #include "checkers/history/backoff.h"
 #include "checkers/history/claimed.h"
 #include "checkers/history/owed.h"
-#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -65,10 +64,6 @@ class Outages {
  public:
   explicit Outages(const History& history) : known_(!history.header().nodes.empty()) {
     if (!known_) return;
-    if (is_released_run(history.header())) {
-      spans_ = majority_spans(history.header(), with_backoffs(history, outages(history)), history.end_time());
-      return;
-    }
     for (const OwedSpan& span : owed(history.header(), Topology(history.header()), cluster_timeline(history), OwedService::kWrites))
       spans_.push_back({span.begin, span.end});
   }

@@ -144,7 +144,7 @@ std::optional<Finding> impossible_set(const History& history, const linearizable
 }  // namespace
 
 std::optional<ReadLevel> stock_read_level(const HistoryHeader& header) {
-  if (!header.raw[kOwnWorkload].is_object() || !has_claim_rules(header)) return std::nullopt;
+  if (!header.raw[kOwnWorkload].is_object()) return std::nullopt;
   return claimed::read(header.raw);
 }
 
@@ -153,7 +153,7 @@ std::optional<Finding> read_against_claims(const History& history,
   const std::optional<ReadLevel> level = stock_read_level(history.header());
   if (level == ReadLevel::kSequential)
     if (auto found = session_regression(history, key)) return found;
-  if (!level || !has_evidence_rules(history.header())) return std::nullopt;
+  if (!level || !names_workload(history.header())) return std::nullopt;
   const auto model = invariant_model_of(history);
   return model == InvariantModel::kCounter || model == InvariantModel::kEventualCounter
              ? impossible_count(history, key, *level)

@@ -8,7 +8,7 @@
 
 namespace assay {
 
-// The claim `read`. Nothing for a history of another tool, or one under earlier rules.
+// The claim `read`. Nothing for a history of another tool.
 std::optional<ReadLevel> stock_read_level(const HistoryHeader& header);
 
 // For a set or counter that only grows: a read that has what no add can have put there, or lacks

@@ -14,11 +14,11 @@ const char* const kFinal = "final?=true";
 struct Stock {
   const char *checker, *model;
 
-  bool fails(const std::string& script, const char* claims = "", int rules = 5) const {
-    const std::string header = fmt::format(
-        R"({{"model":"{}","total":0,"negative_balances":true,"own_workload":{{}},"spec":{{}},)"
-        R"("rules":{},"claims":{{{}}}}})",
-        model, rules, claims);
+  bool fails(const std::string& script, const char* claims = "") const {
+    const std::string header =
+        fmt::format(R"({{"model":"{}","total":0,"negative_balances":true,"own_workload":{{}},)"
+                    R"("claims":{{{}}}}})",
+                    model, claims);
     return testing_verdicts::judged_by(*find_checker(checker), script, header).safety ==
            Safety::kInvalid;
   }
@@ -47,7 +47,6 @@ TEST(StockBank, BalancesFollowFromTheAcknowledgedAndAnyUnknownTransfers) {
     EXPECT_EQ(kBank.fails(all + moved(sum)), sum != 1 && sum != 3 && sum != 6 && sum != 8) << sum;
   EXPECT_TRUE(kBank.fails(moved(1) + transfer(1)));
   EXPECT_FALSE(kBank.fails("0 invoke read k\n" + transfer(1) + "0 ok read k {}\n"));
-  EXPECT_FALSE(kBank.fails(all + moved(0, kFinal), "", 4));
 }
 
 TEST(StockBank, NeedsOnlyOneRightFinalReadWhereReadsMayBeOld) {
@@ -70,7 +69,6 @@ TEST(StockBank, MayForgetUnderAFaultThatItDoesNotClaimToSurvive) {
 TEST(StockSet, ReadsHeedTheClaim) {
   const std::string add = change(1, "add k 1"), late = reading("[]") + reading("[1]", kFinal);
   EXPECT_TRUE(kSet.fails(add + late));
-  EXPECT_FALSE(kSet.fails(add + late, "", 4));
   EXPECT_FALSE(kSet.fails(change(1, "add k 1", "info") + late));
   EXPECT_FALSE(kSet.fails(add + late, kSequential));
   for (const std::string& known : {change(0, "add k 1"), add + reading("[1]")}) {

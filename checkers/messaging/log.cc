@@ -456,7 +456,7 @@ class LogChecker : public Checker {
     findings.conclude();
     verdict.counts = {{"logs", std::ssize(logs.logs)}};
     describe_logs(history, totals, verdict);
-    conclude_beside_violations(history, verdict,
+    conclude_beside_violations(verdict,
                                [&](Verdict& rest) { conclude_logs(history, logs, totals, rest); });
     return verdict;
   }

@@ -74,7 +74,6 @@ TEST(Log, AViolationHidesNoOtherKind) {
   EXPECT_EQ(outcomes(polled(2, "[[2,7]]")), "duplicate skipped");
   EXPECT_EQ(outcomes(emptied, kStaleLog), "duplicate blocked");
   EXPECT_EQ(outcomes(appended(9, 3)), "duplicate unknown");
-  EXPECT_EQ(outcomes(emptied, R"({"spec":{}})"), "duplicate") << "recorded under older rules";
 }
 
 TEST(Log, TheWitnessOfASkipHasThePollThatReturnedTheRecord) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
-#include "checkers/history/rules.h"
 
 namespace assay {
 namespace {
@@ -51,7 +50,6 @@ void MessageFindings::report(const History& history, Symbol key, Findings& findi
                              Verdict& verdict) && {
   if (found_.empty()) return;
   findings.add(key, std::move(found_.front()));
-  if (is_released_run(history.header())) return;
   for (size_t i = 1; i < found_.size(); ++i) {
     if (findings.size() > kKeysExplained) {
       findings.add_unlisted(key, found_[i]);
@@ -63,10 +61,9 @@ void MessageFindings::report(const History& history, Symbol key, Findings& findi
   }
 }
 
-void conclude_beside_violations(const History& history, Verdict& verdict,
-                                const std::function<void(Verdict&)>& conclude) {
+void conclude_beside_violations(Verdict& verdict, const std::function<void(Verdict&)>& conclude) {
   if (verdict.safety == Safety::kValid) return conclude(verdict);
-  if (verdict.safety != Safety::kInvalid || is_released_run(history.header())) return;
+  if (verdict.safety != Safety::kInvalid) return;
   Verdict rest{.name = "other messages"};
   conclude(rest);
   if (rest.word() == Word::kVacuous) rest.safety = Safety::kUnknown;

@@ -45,8 +45,7 @@ class MessageFindings {
 
 // Calls `conclude` to say what is undecided or blocked. A violation would outrank that in `verdict`
 // itself, so it then goes to a child.
-void conclude_beside_violations(const History& history, Verdict& verdict,
-                                const std::function<void(Verdict&)>& conclude);
+void conclude_beside_violations(Verdict& verdict, const std::function<void(Verdict&)>& conclude);
 
 // A message as a sentence shows it.
 std::string message_text(const Value& message);

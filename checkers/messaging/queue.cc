@@ -393,7 +393,7 @@ class QueueChecker : public Checker {
     findings.conclude();
     verdict.counts = {{"queues", std::ssize(queues)}};
     describe_queues(rules, totals, verdict);
-    conclude_beside_violations(history, verdict,
+    conclude_beside_violations(verdict,
                                [&](Verdict& rest) { conclude_queues(rules, totals, rest); });
     return verdict;
   }

@@ -194,13 +194,6 @@ TEST(Isolation, ALongRunWithOneLongForkIsAConsistentView) {
   EXPECT_EQ(check_isolation(history, "snapshot-isolation")->safety, Safety::kInvalid);
 }
 
-TEST(Isolation, TheReleasedListOfModelsKeepsItsTypeAndOrder) {
-  const std::array<ConsistencyModel, 12>& models = consistency_models();
-  EXPECT_EQ(to_string(models[5]), "strong-read-committed");
-  EXPECT_EQ(to_string(models[6]), "snapshot-isolation");
-  EXPECT_EQ(to_string(models[11]), "strict-serializable");
-}
-
 TEST(Isolation, NothingReadIsVacuousAndNoTimeIsUnknown) {
   EXPECT_EQ(check_isolation({{"[:append :x 1]"}, {"[:r :x nil]", "info"}}, "serializable")->safety,
             Safety::kVacuous);

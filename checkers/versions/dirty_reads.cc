@@ -242,7 +242,7 @@ class DirtyReads : public Checker {
       seen += static_cast<int64_t>(events.size());
       if (auto found = Key(history, none).judge(events[0])) findings.add(name, std::move(*found));
     }
-    if (has_evidence_rules(history.header())) check_rows(history, findings);
+    if (names_workload(history.header())) check_rows(history, findings);
     findings.conclude();
     verdict.counts = {{"values seen", seen}, {"failed writes", failed}};
     if (seen == 0)

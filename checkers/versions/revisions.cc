@@ -26,7 +26,6 @@
 #include "checkers/history/claimed.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/routing.h"
-#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/kept_tokens.h"
 #include "checkers/registry.h"
@@ -198,7 +197,7 @@ Verdict judge_tokens(const History& history, const Budget& budget) {
     if (auto found = shared_by_keys(history, events))
       findings.add(found->first, std::move(found->second));
   }
-  if (verdict.safety == Safety::kValid && tokens_identify_writes(history) && !is_released_run(history.header()))
+  if (verdict.safety == Safety::kValid && tokens_identify_writes(history))
     check_one_token_per_write(history, events, budget, findings, verdict);
   findings.conclude();
   if (states == 0 && verdict.safety == Safety::kValid) return judge_absence(history, stored);

@@ -325,7 +325,7 @@ class VersionOrder : public Checker {
     if (!claimed::linearizable_reads(history.header()))
       verdict.facts.emplace_back(fact::kNotClaimed,
                                  "linearizable reads: the revisions of reads are not checked");
-    if (!has_evidence_rules(history.header())) note_unchecked_lists(events.lists_without_absence(), verdict);
+    if (!names_workload(history.header())) note_unchecked_lists(events.lists_without_absence(), verdict);
     conclude(states, verdict);
     return verdict;
   }

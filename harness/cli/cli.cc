@@ -946,8 +946,6 @@ int fail(const Error& error) {
 
 CommandInfo describe_command_line() { return Cli(0, nullptr).describe(); }
 
-bool command_line_parses(int argc, char** argv) { return Cli(argc, argv).parse().value_or(kExitValid) == kExitValid; }
-
 int command_line(int argc, char** argv) {
   // The parser would throw, and a static program's first exception takes longer than all the rest.
   if (argc == 2 && std::string_view(argv[1]) == "--version") return version_verb();

@@ -5,7 +5,4 @@ namespace assay {
 
 int command_line(int argc, char** argv);
 
-// Whether the command and its options exist and fit together. Runs nothing.
-bool command_line_parses(int argc, char** argv);
-
 }  // namespace assay

@@ -34,6 +34,11 @@ Result<StoredRun> first_failure_in(const fs::path& file, std::string_view wanted
   const auto document = read_document(file, "certificate");
   const auto certificate = document ? certificate_from_value(*document, file) : document.error();
   if (!certificate) return certificate.error();
+  // Its fingerprints may be coarser than those that its runs have today, or missing.
+  if (certificate->is_older() && wanted.empty() && (*document)["new_failures"].is_null())
+    for (const CertificateCell& cell : certificate->cells)
+      if (!cell.control_for && is_violation(cell.status()) && is_violation(certificate->verdict()))
+        return chosen_run(file.parent_path() / cell.run_folder, "", {});
   // The one that the report leads with.
   for (const Value& failure : items_in((*document)["new_failures"]))
     if (const auto names = texts_in(failure["fingerprints"]);
@@ -42,7 +47,7 @@ Result<StoredRun> first_failure_in(const fs::path& file, std::string_view wanted
   std::vector<std::string_view> names;
   for (const Value& group : items_in((*document)["failures"])) {  // the new ones come first
     const std::string_view name = wanted.empty() ? group.text_or("fingerprint", "") : wanted;
-    const auto is_it = [&](const RunFinding& finding) { return finding.matches(name); };
+    const auto is_it = [&](const RunFinding& finding) { return finding.fingerprint == name; };
     for (const CertificateCell& cell : certificate->cells) {
       if (std::ranges::count(items_in(group["runs"]), Value(cell.id)) == 0) continue;
       for (const CertificateCell* attempt : cell.attempts())
@@ -86,11 +91,8 @@ Result<RunFinding> StoredRun::finding(const std::string& given) const {
                                    folder.path(), to_string(verdict->word())));
   std::string wanted = given.empty() ? fingerprint : given;
   if (wanted.empty()) wanted = fingerprints(findings).front();
-  for (RunFinding one : findings) {
-    if (!one.matches(wanted)) continue;
-    one.fingerprint = wanted;
-    return one;
-  }
+  for (const RunFinding& one : findings)
+    if (one.fingerprint == wanted) return one;
   return input_error(fmt::format("--fingerprint: expected one of the run's ({}), found {:?}",
                                  assay::fingerprint(*verdict), wanted));
 }

@@ -196,20 +196,6 @@ TEST_F(CertifyTest, WhatWasImprovedByHandIsNotVerified) {
   EXPECT_THAT(torn.err, HasSubstr("certificate.json:"));
 }
 
-// The fixture is `assay certify --shard 1/40 --seed 3` of commit 35a200f, without reports and logs.
-TEST_F(CertifyTest, AFolderWithoutAStoredProfileStillVerifiesAndMerges) {
-  const std::string archive = source_dir() + "/harness/suite/certify/testdata/certificate-35a200f.tar.gz";
-  ASSERT_EQ(run({.argv = {"/bin/tar", "xzf", archive, "-C", scratch_.path()}}).code, 0);
-  const std::string old = certificate_in(scratch_.path()), merged = scratch_.path() + "/merged";
-  EXPECT_EQ(run(assay({"merge", old, "-o", merged})).code, 4);
-  EXPECT_EQ(lines_of(merged + "/cells.jsonl"), 18u) << "the test cases of that release's quick profile";
-  for (const std::string& folder : {old, merged}) {
-    const Ended verified = run(assay({"verify", "--genuine", folder}));
-    EXPECT_EQ(verified.code, 0) << verified.out << verified.err;
-    EXPECT_THAT(verified.out, HasSubstr("1 history checked again with the same verdict"));
-  }
-}
-
 TEST_F(CertifyTest, AHarnessFailureIsTriedOnceMoreAndNotCalledVacuous) {
   const Ended ended = run(assay({"certify", "--profile", three_cases(), "--shard", "1/3", "--json",
                                  "--bin-dir", programs_with("assay-raft", "exit 1"), "--out", scratch_.path()}));

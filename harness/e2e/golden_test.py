@@ -154,7 +154,7 @@ def render_comparison(rendering: Rendering, name: str) -> None:
 def render_certificate(rendering: Rendering, name: str) -> None:
     rendering.run("verify", name, "--genuine")
     rendering.run("verify", name, "--expect", "valid", "--strict")
-    # Merging one slice writes it anew. It fails if the archive lacks the store's description.
+    # Merging one slice writes it anew. That is refused under older rules.
     rendering.run("merge", name, "-o", "merged")
     pages = ("certificate.html", "junit.xml", "summary.md")
     rendering.collect("merged", "certificate.json", "certify.json", *pages)

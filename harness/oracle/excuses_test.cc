@@ -175,8 +175,7 @@ std::string header_of(const Scene& scene) {
       R"({{"spec":{{}},"rules":{},"workload":"{}","nodes":["n1","n2","n3"],"claims":{{{}}},)"
       R"("timing":{{"op_timeout":1000000000{}}}{},)"
       R"("checkers":["availability","readable","member-agreement","node-exits",{}}})",
-      kExcuseRules, kLoadNames[load], fmt::join(claims, ","), scene.timing, scene.header,
-      checks[load]);
+      kRules, kLoadNames[load], fmt::join(claims, ","), scene.timing, scene.header, checks[load]);
 }
 
 History history_in(const Scene& scene) {

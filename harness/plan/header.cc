@@ -98,7 +98,7 @@ Value Plan::header() const {
   };
   put("target", target->name());
   put("workload", spec.workload);
-  put("rules", kExcuseRules);
+  put("rules", kRules);
   std::vector<std::string> checked_by = checkers();
   if (pacing) checked_by.emplace_back("coverage");
   if (spec.soak) checked_by.insert(checked_by.begin(), "soak");  // for the headline

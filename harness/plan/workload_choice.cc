@@ -47,10 +47,8 @@ Result<void> check_listed_workloads(const Target& target) {
     };
     const auto stock = find_stock_workload(target, listed.name);
     if (!listed.command.empty()) {
-      // Descriptions may have taken the name of a later fault.
-      const Nemesis* fault = find_nemesis(listed.name);
-      if ((stock && !stock->yields_its_name) || find_workload(listed.name) != nullptr ||
-          (fault != nullptr && is_in_fourth_release(*fault)) || listed.name == target.name())
+      if (stock || find_workload(listed.name) != nullptr || find_nemesis(listed.name) != nullptr ||
+          listed.name == target.name())
         return wrong("a new name, found that of the store, a fault or a built-in workload");
     } else if (!stock) {
       return wrong(

@@ -9,14 +9,12 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/history/rules.h"
 #include "harness/suite/executing/attempt.h"
 #include "harness/suite/planning/profile.h"
 #include "results/assessment/assess.h"
 
 namespace assay {
-
-// A stored request keeps the test cases that its release had (released/planning.h).
-enum class Planning : uint8_t { kSecondRelease, kFourthRelease, kToday };
 
 struct CertifyRequest {
   std::string target;
@@ -37,7 +35,7 @@ struct CertifyRequest {
   std::set<std::string> allow_untested;                   // of --allow-untested
   std::string label;               // of the build, such as its commit
   std::vector<std::string> cases;  // of --case; empty: the whole profile
-  Planning planning = Planning::kToday;
+  int64_t rules = kRules;          // under older ones, only the name of the profile is read
   bool no_trace = false;  // of --no-trace
   bool no_pack = false;   // of --no-pack
 };

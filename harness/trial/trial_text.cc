@@ -27,24 +27,6 @@ std::string padded(std::string text, size_t width) {
   return text;
 }
 
-// Programs select steps by name, so the JSON keeps the released names.
-std::string released_name(std::string name) {
-  constexpr std::pair<std::string_view, std::string_view> kPrefixes[] = {
-      {"read of a missing key", "read of a key that nobody wrote"},
-      {"unusual values", "values of odd shapes"},
-      {"conditional write with a stale token", "write guarded by an old token"},
-      {"conditional write", "write guarded by a token"},
-      {"the connection breaks before the response", "the connection breaks before the answer"},
-      {"the server is paused until the request times out",
-       "the server stands still until the time is up"},
-      {"the server is down", "the server is not there"},
-      {"the server is restarted", "the server is started again"},
-      {"custom fault", "the store's own fault"}};
-  for (const auto& [shown, released] : kPrefixes)
-    if (name.starts_with(shown)) return name.replace(0, shown.size(), released);
-  return name;
-}
-
 }  // namespace
 
 std::string_view to_string(Grade grade) {
@@ -102,7 +84,7 @@ std::string trial_conclusion(const TrialResult& result) {
 Value trial_json(const TrialResult& result) {
   Value::Array steps, errors;
   for (const TrialStep& step : result.steps) {
-    steps.push_back(Value::object({{Symbol("step"), Value(released_name(step.name))},
+    steps.push_back(Value::object({{Symbol("step"), Value(step.name)},
                                    {Symbol("grade"), Value(to_string(step.grade))},
                                    {Symbol("seen"), Value(step.seen)},
                                    {Symbol("mend"), Value(step.mend)},
@@ -110,7 +92,7 @@ Value trial_json(const TrialResult& result) {
   }
   for (const ObservedError& row : result.errors) {
     const Op& op = row.completion;
-    errors.push_back(Value::object({{Symbol("situation"), Value(released_name(row.situation))},
+    errors.push_back(Value::object({{Symbol("situation"), Value(row.situation)},
                                     {Symbol("f"), Value(op.f)},
                                     {Symbol("type"), Value(to_string(op.type))},
                                     {Symbol("class"), op.error ? Value(op.error->cls) : Value()},

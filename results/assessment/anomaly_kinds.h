@@ -53,9 +53,8 @@ struct AnomalyKind {
   Harm harm = Harm::kOther;
   std::string_view check;    // its path in a verdict
   std::string_view variant;  // empty: any other
-  // Users keep fingerprints in files. `released` is the coarser one of earlier releases, which
-  // keeps matching. An empty one is the check's path.
-  std::string_view fingerprint, released;
+  // Users keep fingerprints in files. An empty one is the check's path.
+  std::string_view fingerprint;
   GuaranteeSet violates;
   // It may be a symptom of violating these too; only ordered revisions would tell.
   GuaranteeSet suspects;

@@ -236,18 +236,17 @@ TEST(KnownFailures, ExcuseFindingsAndNotRuns) {
 
 TEST(KnownFailures, ACoarseEntryKeepsMatchingWithAWarning) {
   const Runs runs = {failing(violation("isolation/G1a")), failing(violation("isolation/G0"))};
-  const Assessment coarse =
-      assess(obligations_of({}), runs, {.entries = {{"isolation", "ticket"}}});
+  KnownFailures known =
+      *parse_known_failures(R"([{"fingerprint": "isolation", "reason": "ticket"}])", "f", 0);
+  const Assessment coarse = assess(obligations_of({}), runs, known);
   EXPECT_EQ(coarse.apart_from_known.verdict, kValid);
   EXPECT_THAT(failures_text(coarse.failures),
               HasSubstr("warning: the entry isolation also covered isolation/G1a, isolation/G0"));
   EXPECT_EQ(assess(obligations_of({}), runs, {.entries = {{"isolation/G0", "ticket"}}})
                 .apart_from_known.verdict,
             kInvalid);
-  EXPECT_EQ(
-      assess(obligations_of({}), runs, {.entries = {{"isolation", "ticket", "2020-01-01", true}}})
-          .apart_from_known.verdict,
-      kInvalid);
+  known.entries[0].expired = true;
+  EXPECT_EQ(assess(obligations_of({}), runs, known).apart_from_known.verdict, kInvalid);
 }
 
 TEST(Assess, AFailureAfterAPowerLossBeyondTheClaimsIsAWarning) {

@@ -58,14 +58,10 @@ std::string normalised_log_line(std::string line) {
 std::string crash_name(std::string_view variant) {
   constexpr std::string_view kPrefix = anomaly_variant::kLoggedPrefix;
   if (!variant.starts_with(kPrefix)) return std::string(variant);
-  return normalised_log_line(std::string(variant.substr(kPrefix.size())));
-}
-
-std::string without_panic_prefix(std::string fingerprint) {
-  constexpr std::string_view kCrash = "crash: ", kPanic = "panic: ";
-  if (fingerprint.starts_with(kCrash) && fingerprint.substr(kCrash.size()).starts_with(kPanic))
-    fingerprint.erase(kCrash.size(), kPanic.size());
-  return fingerprint;
+  // A Go program may log a message and then panic with it. Both lines get the same name.
+  constexpr std::string_view kPanic = "panic: ";
+  const std::string line = normalised_log_line(std::string(variant.substr(kPrefix.size())));
+  return line.starts_with(kPanic) ? line.substr(kPanic.size()) : line;
 }
 
 }  // namespace assay

@@ -42,8 +42,7 @@ Sighting sighting_of(const std::string& check, Status status, const Anomaly& ano
   return {&kind,
           anomaly,
           {.status = status,
-           .fingerprint = without_panic_prefix(name),
-           .released = kind.released.empty() ? name : std::string(kind.released),
+           .fingerprint = name,
            .violates = kind.violates,
            .suspects = kind.suspects,
            .check = check,
@@ -119,10 +118,6 @@ bool move_to_front(Verdict& node, const std::string& witness) {
 
 }  // namespace
 
-const std::string& RunFinding::released_spelling() const {
-  return without_panic_prefix(released) == fingerprint ? released : fingerprint;
-}
-
 Verdict led_by(Verdict run, const RunFinding& finding) {
   if (finding.status == status_of(run.word())) move_to_front(run, finding.witness);
   return run;
@@ -143,13 +138,11 @@ std::vector<RunFinding> findings_of(const Verdict& run) {
     if (cause != one) {
       finding.consequence = true;
       finding.fingerprint = cause->finding.fingerprint;
-      finding.released = cause->finding.released;
     }
     const auto same = std::ranges::find_if(findings, [&](const RunFinding& other) {
-      return other.fingerprint == finding.fingerprint && other.released == finding.released &&
-             other.consequence == finding.consequence && other.check == finding.check &&
-             other.violates == finding.violates && other.status == finding.status &&
-             other.in_list == finding.in_list;
+      return other.fingerprint == finding.fingerprint && other.consequence == finding.consequence &&
+             other.check == finding.check && other.violates == finding.violates &&
+             other.status == finding.status && other.in_list == finding.in_list;
     });
     if (same == findings.end()) {
       findings.push_back(finding);
@@ -171,11 +164,6 @@ std::vector<std::string> fingerprints(const Verdict& run) { return fingerprints(
 
 std::string fingerprint(const Verdict& run) {
   return fmt::format("{}", fmt::join(fingerprints(run), "; "));
-}
-
-bool has_fingerprint(const Verdict& run, std::string_view name) {
-  return std::ranges::any_of(findings_of(run),
-                             [&](const RunFinding& finding) { return finding.matches(name); });
 }
 
 }  // namespace assay

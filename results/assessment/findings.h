@@ -3,7 +3,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "checkers/checker.h"
@@ -16,8 +15,7 @@ namespace assay {
 struct RunFinding {
   Status status = Status::kInvalid;  // or kBlocked
   std::string fingerprint;
-  std::string released;      // the fingerprint of earlier releases, which may be coarser
-  bool consequence = false;  // another violation explains it, and the fingerprints are that one's
+  bool consequence = false;  // another violation explains it, and the fingerprint is that one's
   GuaranteeSet violates;
   GuaranteeSet suspects;  // as in AnomalyKind
   std::string check;
@@ -27,9 +25,6 @@ struct RunFinding {
   bool in_list = false;  // as in Anomaly
 
   bool is_crash() const { return violates.contains(Guarantee::kNoCrashes); }
-  bool matches(std::string_view name) const { return name == fingerprint || name == released; }
-  // As earlier releases spelled the same fingerprint; never a coarser one.
-  const std::string& released_spelling() const;
 };
 
 // Causes come first. One violation explains another only if it is not later, and is on the same
@@ -44,7 +39,5 @@ std::vector<std::string> fingerprints(const std::vector<RunFinding>& findings);
 std::vector<std::string> fingerprints(const Verdict& run);
 // All of them in one line, for display.
 std::string fingerprint(const Verdict& run);
-// Whether one of the run's violations has this fingerprint, today or in an earlier release.
-bool has_fingerprint(const Verdict& run, std::string_view name);
 
 }  // namespace assay

@@ -29,7 +29,6 @@ TEST(Fingerprint, IsAsFineAsTheEvidence) {
   EXPECT_EQ(
       names({violation("watch/ordered"), violation("reconcile/k2"), violation("later-checker")}),
       "later-checker; reconcile; watch/ordered");
-  EXPECT_TRUE(has_fingerprint(run_with({violation("isolation/G1a")}), "isolation"));
 }
 
 TEST(Fingerprint, ACauseIsNotLaterAndIsOnTheSameKeys) {

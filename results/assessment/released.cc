@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "checkers/anomalies.h"
-#include "checkers/clauses.h"
 
 namespace assay {
 namespace {
@@ -42,40 +41,16 @@ void upgrade_released_verdict(Verdict& run) {
   }
 }
 
-std::map<Guarantee, RunStatus> released_statuses(const Verdict& run, std::string_view workload) {
-  std::map<Guarantee, RunStatus> statuses;
-  for (const ClauseVerdict& clause : judge_clauses(run, workload)) {
-    const Verdict alone{.safety = clause.safety,
-                        .progress = clause.blocked ? Progress::kBlocked : Progress::kNotDue};
-    const Status status = status_of(alone.word());
-    const auto guarantee = parse_guarantee(clause.clause->id);
-    if (!guarantee || clause.exercised.empty()) continue;
-    if (status == Status::kValid && run.safety == Safety::kVacuous) continue;
-    statuses[*guarantee] = {status, clause.check, clause.reason};
-  }
-  return statuses;
-}
-
-RunEvidence released_evidence(Status outcome, const std::map<Guarantee, RunStatus>& statuses) {
-  RunEvidence run{.completion = is_violation(outcome) ? Status::kValid : outcome};
-  const auto add_finding = [&](Status status, GuaranteeSet violates, const RunStatus& said) {
-    const std::string name(to_string(status));
-    run.findings.push_back({.status = status,
-                            .fingerprint = name,
-                            .released = name,
-                            .violates = std::move(violates),
-                            .check = said.check,
-                            .witness = said.reason});
-  };
-  if (is_violation(outcome)) add_finding(outcome, {}, {});
-  for (const auto& [guarantee, said] : statuses) {
-    if (is_violation(said.status)) {
-      add_finding(said.status, {guarantee}, said);
-    } else if (said.status != Status::kVacuous) {
-      run.checks[std::string(info_of(guarantee).id)] =
-          said.status == Status::kValid ? "" : "undecided";
-    }
-  }
+RunEvidence released_evidence(Status outcome, std::vector<std::string> fingerprints,
+                              const std::map<Guarantee, RunStatus>& statuses) {
+  if (!is_violation(outcome)) return {.completion = outcome};
+  RunEvidence run{.completion = Status::kValid};
+  GuaranteeSet violates;
+  for (const auto& [guarantee, said] : statuses)
+    if (is_violation(said.status)) violates.insert(guarantee);
+  if (fingerprints.empty()) fingerprints.emplace_back(to_string(outcome));
+  for (const std::string& name : fingerprints)
+    run.findings.push_back({.status = outcome, .fingerprint = name, .violates = violates});
   return run;
 }
 

@@ -1,9 +1,9 @@
-// Puts what releases up to b1c5eba stored into today's terms, so that one assessment serves both.
+// Puts what releases up to b1c5eba stored into today's terms, as it is read.
 #pragma once
 
 #include <map>
 #include <string>
-#include <string_view>
+#include <vector>
 
 #include "results/assessment/evidence.h"
 
@@ -12,12 +12,10 @@ namespace assay {
 // Recovers the fault tallies and the crashes of a stored verdict, which had them only as text.
 void upgrade_released_verdict(Verdict& run);
 
-// What a run said of each clause under the released rules (checkers/clauses.h).
-std::map<Guarantee, RunStatus> released_statuses(const Verdict& run, std::string_view workload);
-
-// The evidence in a released record. Its checks are named after their clauses, so that it meets
-// only the obligations of a released certificate, whose checks are named alike.
-RunEvidence released_evidence(Status outcome, const std::map<Guarantee, RunStatus>& statuses);
+// The evidence in a record that has only its verdict, its fingerprints and its guarantees. It names
+// the failures, and is evidence for nothing else.
+RunEvidence released_evidence(Status outcome, std::vector<std::string> fingerprints,
+                              const std::map<Guarantee, RunStatus>& statuses);
 
 // In those releases, only the fault of that name met a required fault.
 FaultTally released_tally(const std::string& kind, int64_t took_effect, int64_t healed);

@@ -6,7 +6,7 @@ namespace assay {
 
 bool shows_failure(const RunEvidence& run, std::string_view fingerprint) {
   return std::ranges::any_of(run.findings, [&](const RunFinding& finding) {
-    return fingerprint == kAnyFailure || finding.matches(fingerprint);
+    return fingerprint == kAnyFailure || finding.fingerprint == fingerprint;
   });
 }
 

@@ -5,16 +5,16 @@
 namespace assay::tally_test {
 namespace {
 
-RunEvidence failed_with(const std::string& fingerprint, const std::string& released = "") {
+RunEvidence failed_with(const std::string& fingerprint) {
   return {.completion = Status::kValid,
-          .findings = {{.fingerprint = fingerprint, .released = released}},
+          .findings = {{.fingerprint = fingerprint}},
           .run_folder = "runs/" + fingerprint};
 }
 
 TEST(FailureTally, PutsEachRunInOnePlace) {
   FailureTally tally, of_any;
   for (const RunEvidence& run :
-       {failed_with("bank"), failed_with("bank/total", "bank"), failed_with("lock"),
+       {failed_with("bank"), failed_with("bank"), failed_with("lock"),
         RunEvidence{.completion = Status::kValid}, RunEvidence{.completion = Status::kVacuous},
         RunEvidence{.completion = Status::kFailed}}) {
     tally.add(run, "bank");
@@ -22,7 +22,7 @@ TEST(FailureTally, PutsEachRunInOnePlace) {
   }
   EXPECT_EQ(std::tie(tally.runs, tally.same, tally.other, tally.undecided, tally.harness_failures),
             std::tuple(6, 2, 1, 2, 1));
-  EXPECT_EQ(tally.example, "runs/bank/total");
+  EXPECT_EQ(tally.example, "runs/bank");
   EXPECT_EQ(std::tie(of_any.same, of_any.other), std::tuple(3, 0));
 }
 

@@ -16,9 +16,13 @@ bool matches_any(const std::vector<std::string>& patterns, const std::string& te
   return std::ranges::any_of(patterns, [&](const auto& one) { return matches_pattern(one, text); });
 }
 
-bool has_symptom(const std::vector<std::string>& patterns, const RunFinding& finding) {
-  return matches_any(patterns, finding.fingerprint) ||
-         matches_any(patterns, finding.released_spelling());
+bool has_fingerprint_of(const KnownFailure& entry, const RunFinding& finding) {
+  // A consequence has the fingerprint of its cause, but a check of its own.
+  const auto is_it = [&](const FinerForm& form) {
+    return matches_pattern(form.pattern, finding.fingerprint) &&
+           (finding.consequence || matches_pattern(form.check, finding.check));
+  };
+  return finding.fingerprint == entry.fingerprint || std::ranges::any_of(entry.finer_forms, is_it);
 }
 
 bool is_within_limits(const KnownFailure& entry, const RunFinding& finding,
@@ -37,13 +41,13 @@ bool is_within_limits(const KnownFailure& entry, const RunFinding& finding,
 
 bool lists(const KnownFailure& entry, const RunFinding& finding, const RunEvidence& run) {
   const auto is_primary = [&](const RunFinding& one) {
-    return (entry.symptoms.empty() ? one.matches(entry.fingerprint)
-                                   : has_symptom(entry.symptoms, one)) &&
+    return (entry.symptoms.empty() ? has_fingerprint_of(entry, one)
+                                   : matches_any(entry.symptoms, one.fingerprint)) &&
            is_within_limits(entry, one, run);
   };
   return is_primary(finding) ||
-         (has_symptom(entry.secondary, finding) && is_within_limits(entry, finding, run) &&
-          std::ranges::any_of(run.findings, is_primary));
+         (matches_any(entry.secondary, finding.fingerprint) &&
+          is_within_limits(entry, finding, run) && std::ranges::any_of(run.findings, is_primary));
 }
 
 // Whether a pattern says more than its first word, which names the checker.

@@ -17,7 +17,7 @@ RunEvidence run_showing(const std::vector<std::string>& names, int second = 3) {
   RunEvidence run{.faults = {{.kind = "kill", .took_effect = 1, .first = seconds(2)}},
                   .name = "crashes.round2"};
   for (const std::string& name : names)
-    run.findings.push_back({.fingerprint = name, .released = "coarse", .time = seconds(second)});
+    run.findings.push_back({.fingerprint = name, .time = seconds(second)});
   return run;
 }
 
@@ -28,8 +28,8 @@ bool excuses(const std::string& members, const RunEvidence& run) {
 }
 
 TEST(Triage, SymptomsMatchOnlyWhatTheyList) {
-  EXPECT_TRUE(excuses(R"("fingerprint": "coarse")", run_showing({"a"})));
-  EXPECT_FALSE(excuses(R"("symptoms": ["coarse"])", run_showing({"a"})));
+  EXPECT_TRUE(excuses(R"("fingerprint": "lock")", run_showing({"lock/blocked"})));
+  EXPECT_FALSE(excuses(R"("symptoms": ["lock"])", run_showing({"lock/blocked"})));
   EXPECT_TRUE(excuses(R"("symptoms": ["crash: [x] *"])", run_showing({"crash: [x] a/b"})));
   EXPECT_FALSE(excuses(R"("symptoms": ["crash: [x] ?"])", run_showing({"crash: x a"})));
   EXPECT_FALSE(excuses(R"("fingerprint": "*")", run_showing({"a"})));
@@ -95,7 +95,7 @@ TEST(Triage, TheProposalListsEveryFindingOfItsRuns) {
   }
 }
 
-TEST(Triage, APanicHasTheFingerprintOfItsMessageAndReleasedEntriesStillMatch) {
+TEST(Triage, APanicHasTheFingerprintOfItsMessageAndOlderEntriesStillMatch) {
   const auto logging = [](const std::string& line) {
     return testing_evidence::failing(testing_evidence::violation(
         "node-exits", {std::string(anomaly_variant::kLoggedPrefix) + line}));
@@ -106,8 +106,19 @@ TEST(Triage, APanicHasTheFingerprintOfItsMessageAndReleasedEntriesStillMatch) {
   EXPECT_EQ(fingerprints(message.findings), fingerprints(panic.findings));
   EXPECT_TRUE(excuses(R"("fingerprint": "crash: no local ID")", panic));
   EXPECT_TRUE(excuses(R"("fingerprint": "crash: panic: no local ID")", panic));
-  EXPECT_TRUE(excuses(R"("symptoms": ["crash: panic: *"])", panic));
+  EXPECT_TRUE(excuses(R"("symptoms": ["crash: panic: no local *"])", panic));
   EXPECT_FALSE(excuses(R"("symptoms": ["crash: panic: *"])", message));
+}
+
+TEST(Triage, ACoarseFingerprintCoversOnlyWhatWasSplitOffIt) {
+  const auto found_by = [](const char* check, const char* fingerprint) {
+    return RunEvidence{.findings = {{.fingerprint = fingerprint, .check = check}}};
+  };
+  const std::string entry = R"("fingerprint": "non-linearizable")";
+  EXPECT_TRUE(excuses(entry, found_by("linearizable", "stale-read")));
+  EXPECT_TRUE(excuses(entry, found_by("version-order", "lost-write")));
+  EXPECT_FALSE(excuses(entry, found_by("durable", "lost-write")));
+  EXPECT_FALSE(excuses(entry, found_by("minority-silence/reads", "stale-read")));
 }
 
 }  // namespace

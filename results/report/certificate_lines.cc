@@ -21,7 +21,7 @@ std::string status_word(Status status) {
 
 static bool was_interrupted(const Certificate& certificate) {
   return certificate.budget.stop.value_or(SuiteStop{}).cause == StopCause::kSignal &&
-         certificate.rules >= CertificateRules::kNamedGaps && !is_violation(certificate.verdict());
+         !is_violation(certificate.verdict());
 }
 
 std::string headline_word(const Certificate& certificate) {

@@ -197,17 +197,6 @@ TEST(CertificateFile, GivesTheSameCertificate) {
   EXPECT_EQ(certificate_to_value(*read), value);
 }
 
-TEST(CertificateFile, TheFirstRulesCountARunOnlyThroughItsClauses) {
-  Certificate made = sample::certificate();
-  made.cells[0].evidence.findings.clear();
-  made.cells.push_back({.evidence = {.completion = Status::kUnknown}});
-  assess_certificate(made, {});
-  EXPECT_EQ(made.verdict(), Status::kUnknown);
-  made.rules = CertificateRules::kClausesOnly;
-  assess_certificate(made, {});
-  EXPECT_EQ(made.verdict(), Status::kValid);
-}
-
 TEST(CertificateReport, ASuiteThatASignalEndedIsNoPass) {
   Certificate made = sample::certificate();
   made.budget.stop = {StopCause::kSignal, seconds(9)};

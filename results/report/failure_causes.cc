@@ -19,7 +19,7 @@ bool has_finding(const CertificateCell& run, const std::string& fingerprint) {
 }
 
 bool shows_before_any_fault(const CertificateCell& run, const std::string& fingerprint) {
-  return !run.control_for && !run.released_evidence &&
+  return !run.control_for &&
          std::ranges::any_of(run.evidence.findings, [&](const RunFinding& finding) {
            return finding.fingerprint == fingerprint && run.evidence.precedes_all_faults(finding);
          });

@@ -157,14 +157,4 @@ Place edn_place_of(const EdnParser& parser, size_t column) {
   return has_place ? parser.members()[column - 2].place : parser.place();
 }
 
-std::optional<EdnError> read_edn_op(EdnParser& parser, Op& op) {
-  JsonColumns columns;
-  const Value record = edn_record_of(parser.take_value(), parser, columns);
-  if (!record.is_object())
-    return EdnError{parser.place(), "an operation map", edn_quoted(record.to_json())};
-  const auto wrong = read_op(record, columns, op);
-  if (!wrong) return std::nullopt;
-  return EdnError{edn_place_of(parser, wrong->column), wrong->expected, wrong->found};
-}
-
 }  // namespace assay

@@ -8,17 +8,13 @@
 
 namespace assay {
 
-// The operation that the parser's last form is, a map or a tagged one. The names are those of a
-// line of our own format. What Jepsen has otherwise:
+// The record that a form is, a map or a tagged one. Its fields are those of a line of our own
+// format, and its columns are 2 + the ordinal in EdnParser::members(). What Jepsen has otherwise:
 //   - index and time below 0 are none
 //   - error: a word or a text is its class; of [word …] the first, with the text that follows; of a
 //     map without :class its :type; anything else is kept beside the class "other"
 //   - a field of the name of a token or a node, but of another kind, is kept as ":name"
 //   - a value with the tag of an independent tuple, or of a MapEntry, is [key value]
-std::optional<EdnError> read_edn_op(EdnParser& parser, Op& op);
-
-// The two steps of read_edn_op, for a reader that allows further spellings. The record of a form
-// has the fields of our format; its columns are 2 + the ordinal in EdnParser::members().
 Value edn_record_of(Value form, const EdnParser& parser, JsonColumns& columns);
 Place edn_place_of(const EdnParser& parser, size_t column);
 // A shortcut for a form that has only the fields that Jepsen writes on every line.

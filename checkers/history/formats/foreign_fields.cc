@@ -99,10 +99,6 @@ bool is_known_field(std::string_view name) {
          is_op_field(Symbol(plain_word(name)));
 }
 
-bool is_time_field(std::string_view name) {
-  return is_time(RecordMapping::built_in().role_of(name));
-}
-
 ForeignFields::ForeignFields(const ReadOptions& options)
     : options_(options),
       owned_record_(std::make_unique<RecordFields>(*RecordMapping::parse(options.mapping),

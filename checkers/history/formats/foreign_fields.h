@@ -29,9 +29,8 @@ struct ForeignLine {
   LineSpelling spelling;
 };
 
-// Without a mapping of the user's: whether a field has a meaning, and whether that is a time.
+// Without a mapping of the user's: whether a field has a meaning.
 bool is_known_field(std::string_view name);
-bool is_time_field(std::string_view name);
 bool is_known_operation(Symbol name);
 
 class ForeignFields {

@@ -224,42 +224,5 @@ TEST_F(Assessed, VerifyNoticesAnEditToAnyFile) {
   }
 }
 
-// Commit b1c5eba wrote both: one of a store with sequential reads and a requirement, which that
-// commit could not verify itself, and one with token pairs, a negative control and a violation.
-TEST_F(Assessed, CertificatesOfTheLastReleaseVerifyRenderAndMerge) {
-  const std::string archive =
-      source_dir() + "/harness/suite/certify/testdata/certificates-b1c5eba.tar.gz";
-  ASSERT_EQ(run({.argv = {"/bin/tar", "xzf", archive, "-C", path("")}}).code, 0);
-  const Ended sequential = command("verify --genuine sequential");
-  EXPECT_EQ(sequential.code, 0) << sequential.out;
-  EXPECT_THAT(sequential.out, HasSubstr("is VACUOUS"));
-  const Ended simulated = command("verify --genuine simulated");
-  EXPECT_EQ(simulated.code, 0) << simulated.out;
-  for (const auto& folder : std::filesystem::directory_iterator(path("simulated/runs")))
-    EXPECT_THAT(command("report --html " + folder.path().string()).code, 0);
-  EXPECT_THAT(command("index .").out, HasSubstr("2 certificates, 5 runs"));
-  EXPECT_EQ(command("merge simulated -o merged").code, 1);
-  EXPECT_EQ(command("verify --genuine merged").code, 0);
-
-  std::string json = text_of_file(path("simulated/certificate.json"));
-  write("simulated/certificate.json", json.replace(json.find("\"ok\":"), 5, "\"ok\":9"));
-  EXPECT_THAT(command("verify --genuine simulated").out, HasSubstr("operations: expected"));
-  write("sequential/summary.md", "## VALID: store");
-  EXPECT_EQ(command("verify --genuine sequential").code, 5);
-}
-
-// Commit d0f17604 passed both stores, whose flaws today's rules find (flawed_stores_test.cc).
-TEST_F(Assessed, CertificatesWithoutTheFinalAuditVerifyUnderTheirOwnRules) {
-  const std::string archive =
-      source_dir() + "/harness/suite/certify/testdata/certificates-d0f17604.tar.gz";
-  ASSERT_EQ(run({.argv = {"/bin/tar", "xzf", archive, "-C", path("")}}).code, 0);
-  for (const std::string name : {"deaf", "no-writes"}) {
-    const Ended verified = command("verify --genuine " + name);
-    EXPECT_EQ(verified.code, 0) << verified.out;
-    EXPECT_THAT(verified.out, HasSubstr("is VALID"));
-    EXPECT_THAT(verified.out, HasSubstr("1 run, without the recovery check"));
-  }
-}
-
 }  // namespace
 }  // namespace assay::e2e::assessment_test

@@ -115,7 +115,7 @@ class Calibration {
     std::vector<std::string> names = choice.bugs;
     likely_ = choice.likely;
     if (!options_.resume.empty()) {
-      const auto stored = read_request(options_.resume);
+      const auto stored = read_request_to_continue(options_.resume);
       if (!stored) return stored.error();
       backend_ = stored->backend;
       const auto text = read_file(options_.resume + "/bugs.txt");

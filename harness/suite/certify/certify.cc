@@ -12,13 +12,11 @@
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
 #include "harness/signal_flag.h"
-#include "harness/suite/certify/recheck.h"
 #include "harness/suite/certify/store_programs.h"
 #include "harness/suite/executing/on_slurm.h"
 #include "harness/suite/planning/probe.h"
 #include "harness/suite/planning/tracer_trials.h"
 #include "harness/suite/recording/records.h"
-#include "harness/suite/released/verification.h"
 #include "harness/suite/rounds.h"
 #include "results/files.h"
 #include "results/report/certificate_lines.h"
@@ -190,7 +188,6 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
 
   if (auto added = record_late_violations(request, folder->path, result->records, console); !added)
     return failed(added.error(), console);
-  restore_evidence(folder->path, result->first_round, result->records);
   add_missing_records(result->first_round, result->records, result->budget.left_out);
   Certificate certificate = make_certificate(request, result->first_round, std::move(result->records), options.known_failures,
                                              result->budget);
@@ -237,7 +234,7 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
   CertificateBudget budget;
   std::map<std::string, SuiteStop> stops;  // by shard, which may have been started twice
   for (const std::string& folder : folders) {
-    auto one = read_request(folder);
+    auto one = read_request_to_continue(folder);
     if (!one) return failed(one.error(), console);
     one->shard = one->shards = 1;
     one->bin_dir.clear();
@@ -258,7 +255,7 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
     budget.time = std::max(budget.time, part->budget.time);
     budget.needed = std::max(budget.needed, part->budget.needed);
     budget.left_out.insert(budget.left_out.end(), part->budget.left_out.begin(), part->budget.left_out.end());
-    const SuiteStop stop = released::stop_of(*part, *one);
+    const SuiteStop stop = part->budget.stop.value_or(SuiteStop{});
     if (!stops.contains(part->shard) || stop.cause < stops[part->shard].cause) stops[part->shard] = stop;
     if (request) one->time_limit = std::min(one->time_limit, request->time_limit);
     request = std::move(*one);
@@ -284,7 +281,6 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
   auto suite = make_suite(*request, 0);
   if (!suite) return failed(suite.error(), console);
   if (auto made = make_folders(to); !made) return failed(made.error(), console);
-  restore_evidence(to, *suite, records);
   std::erase_if(budget.left_out, [&](const std::string& id) { return positions.contains(id); });
   add_missing_records(*suite, records, budget.left_out);
   Certificate certificate = make_certificate(*request, *suite, std::move(records), known, budget);

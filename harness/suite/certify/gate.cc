@@ -12,7 +12,6 @@
 #include "harness/suite/certify/store_programs.h"
 #include "harness/suite/planning/allowed_gaps.h"
 #include "harness/suite/recording/records.h"
-#include "harness/suite/released/verification.h"
 #include "targets/adapters/image/image.h"
 #include "targets/api/secrets.h"
 #include "targets/backends/process/ssh/shell_words.h"
@@ -29,8 +28,13 @@ class GateCheck {
   Result<std::vector<std::string>> run() {
     if (auto named = check_gap_names(gate_.options.allow_untested, certificate_.inventory); !named)
       return named.error();
+    // Its suite did not run or record all that is demanded now, whatever its histories show.
+    if (certificate_.is_older())
+      return std::vector<std::string>{
+          "it was made under older rules; certify again, or verify it with Assay " +
+          certificate_.assay_version};
     // Verification reports a request that cannot be read.
-    if (const auto request = released::request_of(certificate_, folder_)) {
+    if (const auto request = read_request(folder_)) {
       if (auto read = check_profile(*request); !read) return read.error();
       check_options(*request);
       check_length(*request);
@@ -135,7 +139,7 @@ class GateCheck {
     if (request.time_limit < least)
       demand("--time-limit", "at least " + format_duration(least),
              format_duration(request.time_limit));
-    const SuiteStop stop = released::stop_of(certificate_, request);
+    const SuiteStop stop = certificate_.budget.stop.value_or(SuiteStop{});
     const bool by_option = stop.cause == StopCause::kMaxTime || stop.cause == StopCause::kFailFast;
     if (stop.cause == StopCause::kNone || (by_option && gate_.allow_partial) ||
         (stop.cause == StopCause::kFailFast && is_violation(gate_.verdict)))

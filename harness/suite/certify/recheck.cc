@@ -99,22 +99,4 @@ Result<RecheckedRun> recheck_run(const std::string& folder, const CertificateCel
   return run;
 }
 
-void restore_evidence(const std::string& folder, const Suite& suite,
-                      std::vector<CertificateCell>& records) {
-  const auto restore = [&](CertificateCell& record) {
-    if (!record.released_evidence) return;
-    const auto planned = std::ranges::find_if(
-        suite.cells, [&](const SuiteCell& cell) { return cell.cell.id == record.id; });
-    if (planned != suite.cells.end()) record.evidence.purpose = planned->purpose;
-    record.released_evidence = false;
-    if (record.status() == Status::kFailed || record.status() == Status::kNotRun) return;
-    if (const auto run = recheck_run(folder, record))
-      take_verdict(run->verdict, suite.obligations, record);
-  };
-  for (CertificateCell& record : records) {
-    std::ranges::for_each(record.earlier_attempts, restore);
-    restore(record);
-  }
-}
-
 }  // namespace assay

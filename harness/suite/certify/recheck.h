@@ -28,9 +28,4 @@ struct RecheckedRun {
 Result<RecheckedRun> recheck_run(const std::string& folder, const CertificateCell& record,
                                  const ModelCommands& models = {});
 
-// Gives the records of an earlier release today's evidence, from their stored runs. One whose run
-// cannot be read keeps its violations and is evidence for nothing.
-void restore_evidence(const std::string& folder, const Suite& suite,
-                      std::vector<CertificateCell>& records);
-
 }  // namespace assay

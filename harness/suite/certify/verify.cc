@@ -1,4 +1,5 @@
-// `assay verify`: makes the certificate again from its stored runs, and compares the two.
+// `assay verify`: makes the certificate again from its stored runs, and compares the two. One of older
+// rules cannot be made again, so its hashes are checked, and its runs get today's verdict beside its own.
 #include <algorithm>
 #include <filesystem>
 #include <set>
@@ -13,7 +14,6 @@
 #include "harness/suite/planning/allowed_gaps.h"
 #include "harness/suite/recording/records.h"
 #include "harness/suite/recording/seal.h"
-#include "harness/suite/released/verification.h"
 #include "results/json_lists.h"
 #include "results/report/certificate_lines.h"
 #include "results/report/markup.h"
@@ -38,7 +38,7 @@ class Verification {
   Verification(const Value& document, const Certificate& certificate, const std::string& folder,
                const ModelCommands& models, Console& console)
       : document_(document), certificate_(certificate), folder_(folder), models_(models), console_(console),
-        released_(certificate.rules < CertificateRules::kObligations), again_(certificate), today_(certificate) {}
+        again_(certificate), today_(certificate) {}
 
   // An error if a check could not be made, which says nothing about the certificate.
   Result<ExitCode> run() {
@@ -52,14 +52,18 @@ class Verification {
       check_attempt(recorded, cell, today);
       if (error_) return *error_;
     }
-    check_request();
-    check_obligations();
-    check_conclusion();
+    if (certificate_.is_older()) {
+      check_older_request();
+    } else {
+      check_request();
+      check_obligations();
+      check_conclusion();
+    }
     for (const std::string& line : broken_seals(document_, certificate_, folder_)) say(line);
-    if (released_ && !wrong_) warn_of_todays_verdict();
-    if (unaudited_ > 0)
-      console_.say(fmt::format("note: an earlier release recorded {}, without the recovery check", counted(unaudited_, "run", "runs")));
+    if (without_recovery_check_ > 0)
+      console_.say("note: the recovery check was not recorded in " + counted(without_recovery_check_, "run", "runs"));
     console_.say(counted(same_, "history", "histories") + " checked again with the same verdict" +
+                 (changed_ > 0 ? fmt::format(", {} with another one today", changed_) : "") +
                  (different_ > 0 ? fmt::format(", {} with a mismatch", different_) : "") +
                  (pruned_ > 0 ? fmt::format(", {} pruned and not checked again", pruned_) : "") +
                  (by_program_ > 0 ? fmt::format(", {} of a workload program, which verify runs only with --model", by_program_) : "") +
@@ -71,8 +75,10 @@ class Verification {
     }
     for (const RequirementResult& result : certificate_.requirements)
       if (!result.met()) console_.say(result.line());
-    console_.say(report::printable(fmt::format("verified{}: the verdict for {} is {}: {}", unchecked_text(), certificate_.target,
+    console_.say(report::printable(fmt::format("verified{}: {}the verdict for {} is {}: {}", unchecked_text(),
+                                               certificate_.is_older() ? "under its older rules, " : "", certificate_.target,
                                                report::status_word(certificate_.verdict()), certificate_.assessment.actual.reason)));
+    if (certificate_.is_older()) say_todays_verdict();
     return kExitValid;
   }
 
@@ -82,7 +88,6 @@ class Verification {
     for (Certificate* one : {&again_, &today_}) one->untestable.allowed.merge(allowed_gaps(gate.options, one->inventory));
     assess_certificate(again_, known);
     if (limited_ == 0) return again_.assessment.apart_from_known;
-    if (released_) return std::ranges::max(again_.assessment.apart_from_known, todays_conclusion(), {}, &Conclusion::verdict);
     assess_certificate(today_, known);
     return std::ranges::max(again_.assessment.apart_from_known, today_.assessment.apart_from_known, {}, &Conclusion::verdict);
   }
@@ -90,7 +95,7 @@ class Verification {
   // For the last line.
   std::string unchecked_text() const {
     const char* remedy = by_program_ > 0 ? " (--model names the workload program)" : "";
-    if (same_ + limited_ == 0) return fmt::format(", but nothing was checked again{}", remedy);
+    if (same_ + changed_ + limited_ == 0) return fmt::format(", but nothing was checked again{}", remedy);
     if (by_program_ == 0) return "";
     return fmt::format(", but {} not checked again{}", counted(by_program_, "history was", "histories were"), remedy);
   }
@@ -101,12 +106,10 @@ class Verification {
     console_.say(report::printable(line));
   }
 
-  // Sentences may change between releases, so only members that hold data are compared. A member that
-  // the recorded object lacks came in a later release.
+  // Sentences may change between releases, so only members that hold data are compared.
   std::optional<std::string> difference(const std::string& where, const Value& recorded, const Value& derived,
                                         std::initializer_list<const char*> names) const {
     for (const char* name : names) {
-      if (recorded[name].is_null() && released_) continue;
       if (recorded[name].normalized() == derived[name].normalized()) continue;
       return differs(name == std::string_view("word") ? where : where + ": " + name, shown_value(recorded[name]), shown_value(derived[name]));
     }
@@ -139,6 +142,7 @@ class Verification {
   void check_verdict(const RecheckedRun& run, const Value& recorded, CertificateCell& cell, CertificateCell& today) {
     take_verdict(run.verdict, certificate_.obligations, today);
     if (run.history) take_history(*run.history, cell);
+    if (certificate_.is_older()) return compare_older_run(run, recorded, cell, today);
     CertificateCell limited = cell;
     const auto mismatch = derive(run.verdict, recorded, cell);
     if (run.within_limits && !derive(*run.within_limits, recorded, limited) &&
@@ -151,6 +155,20 @@ class Verification {
     } else if (mismatch) {
       say(*mismatch);
       ++different_;
+    } else {
+      ++(run.lacks_program ? by_program_ : run.history ? same_ : pruned_);
+    }
+  }
+
+  // Only what the history itself says must be as recorded.
+  void compare_older_run(const RecheckedRun& run, const Value& recorded, const CertificateCell& cell, const CertificateCell& today) {
+    if (const auto mismatch = difference(cell.id, recorded, cell_to_value(cell), {"operations"})) {
+      say(*mismatch);
+      ++different_;
+    } else if (today.status() != cell.status()) {
+      console_.say(report::printable(fmt::format("note: {} was {}, and is {} today: {}", cell.id, to_string(cell.status()),
+                                                 to_string(today.status()), run.verdict.reason)));
+      ++changed_;
     } else {
       ++(run.lacks_program ? by_program_ : run.history ? same_ : pruned_);
     }
@@ -175,7 +193,10 @@ class Verification {
                     fmt::format("{} {} {}", target, header.workload, header.seed)));
       if (const bool simulated = header.raw["backend"] == Value("sim"); simulated != certificate_.simulated)
         say(differs(cell.id + ": backend", simulated ? "process" : "sim", simulated ? "sim" : "process"));
-      unaudited_ += !is_audited_run(header);
+      // Rules 7 changed only runs, so their certificates have the number before.
+      if (const int64_t rules = header.raw.int_or("rules", 0); certificate_.is_older() ? rules > certificate_.rules + 1 : rules != kRules)
+        say(differs(cell.id + ": rules", std::to_string(certificate_.rules), std::to_string(rules)));
+      without_recovery_check_ += !records_recovery_check(header);
       settings_[cell.id] = header.raw["spec"]["set"];
       if (!cell.control_for && cell.target == certificate_.target) headers_.push_back(header.raw);
     }
@@ -200,13 +221,9 @@ class Verification {
       say(differs(cell.id + ": programs", shown_value(document_["binaries"]), shown_value((*spec)["run"]["binaries"])));
   }
 
-  // Makes `cell` say what the verdict says under the certificate's rules. Returns its first difference from the record.
+  // Makes `cell` say what the verdict says. Returns its first difference from the record.
   std::optional<std::string> derive(const Verdict& verdict, const Value& recorded, CertificateCell& cell) const {
     take_verdict(verdict, certificate_.obligations, cell);
-    const std::vector<std::string> names = texts_in(recorded["fingerprints"]);
-    for (RunFinding& finding : cell.evidence.findings)
-      if (std::ranges::count(names, finding.released) > 0) finding.fingerprint = finding.released_spelling();
-    if (released_) released::restate(verdict, recorded, cell);
     const Value derived = cell_to_value(cell);
     if (auto line = difference(cell.id + ": verdict", recorded, derived, {"word"})) return line;
     if (auto line = difference(cell.id, recorded, derived, {"operations", "bit", "healed"})) return line;
@@ -221,28 +238,32 @@ class Verification {
     if (auto line = difference(cell.id, recorded, derived,
                                {"coverage", "spaces", "programs", "requirements"}))
       return line;
-    if (!released_)
-      return cell.evidence.completion >= Status::kUnknown ? std::nullopt : difference(cell.id, recorded, derived, {"fingerprints"});
-    if (released::has_fingerprints_of(recorded, verdict)) return std::nullopt;
-    return differs(cell.id + ": fingerprints", listed(names), fingerprint(verdict));
+    return cell.evidence.completion >= Status::kUnknown ? std::nullopt : difference(cell.id, recorded, derived, {"fingerprints"});
+  }
+
+  // The first release's certificate may come without one.
+  void check_older_request() {
+    if (std::error_code ignored; !fs::exists(folder_ + "/certify.json", ignored) && certificate_.rules == 1) return;
+    const auto request = read_request(folder_);
+    if (!request) return say(request.error().message);
+    const Certificate asked{.target = request->target, .settings = request->settings, .contract = request->contract, .seed = request->seed};
+    compare("the certificate", document_, certificate_to_value(asked), {"target", "settings", "contract", "seed"});
   }
 
   void check_request() {
-    const auto request = released::request_of(certificate_, folder_);
+    const auto request = read_request(folder_);
     if (!request) return say(request.error().message);
-    const auto suite = certificate_.planned ? stored_suite(*request) : released::planned_suite(*request, certificate_);
-    Certificate asked = make_certificate(*request, suite ? *suite : Suite{}, again_.cells);
+    if (request->rules != kRules) return say(differs("certify.json: rules", std::to_string(kRules), std::to_string(request->rules)));
+    if (!certificate_.planned) return say(differs("the certificate: planned", "its test cases", "nothing"));
+    const Certificate asked = make_certificate(*request, stored_suite(*request), again_.cells);
     again_.requirements = asked.requirements;
-    const Value expected = certificate_to_value(asked);
-    compare("the certificate", document_, expected, {"target", "settings", "profile", "contract", "seed", "shard", "label", "requirements"});
-    if (!suite) return console_.note("cannot determine which test cases the suite requires: " + suite.error().message);
-    if (!released_) compare("the certificate", document_, expected, {"untestable_faults"});
-    if (certificate_.rules >= CertificateRules::kNamedGaps) compare("the certificate", document_, expected, {"allow_untested"});
-    for (const PlannedCase& planned : certificate_.planned.value_or(planned_cases(*request, *suite))) check_planned_case(planned);
+    compare("the certificate", document_, certificate_to_value(asked),
+            {"target", "settings", "profile", "contract", "seed", "shard", "label", "requirements", "untestable_faults", "allow_untested"});
+    for (const PlannedCase& planned : *certificate_.planned) check_planned_case(planned);
   }
 
   // Only the request can accept a gap.
-  Result<Suite> stored_suite(const CertifyRequest& request) const {
+  Suite stored_suite(const CertifyRequest& request) const {
     Suite suite{.untestable = certificate_.untestable};
     const std::set<std::string> allowed = allowed_gaps(request, certificate_.inventory);
     std::erase_if(suite.untestable.allowed, [&](const std::string& name) { return !allowed.contains(name); });
@@ -274,12 +295,9 @@ class Verification {
       const Obligations claimed = obligations_of(header, certificate_.obligations.token_kinds);
       return std::ranges::all_of(claimed.guarantees, [&](const Obligation& obligation) {
         const Obligation* recorded = certificate_.obligations.find(obligation.guarantee, obligation.level);
-        // A merge of older runs may demand more than their headers state.
         if (!obligation.is_claimed()) return true;
-        if (!released_)
-          return recorded != nullptr && recorded->is_claimed() && recorded->level == obligation.level &&
-                 recorded->faults == obligation.faults;
-        return released::covers(certificate_.obligations, obligation.guarantee);
+        return recorded != nullptr && recorded->is_claimed() && recorded->level == obligation.level &&
+               recorded->faults == obligation.faults;
       });
     };
     if (std::ranges::none_of(headers_, agrees)) say("the certificate's obligations differ from the claims in its histories");
@@ -293,7 +311,6 @@ class Verification {
       say(differs("guarantees", std::to_string(rows.size()), std::to_string(derived_rows.size())));
     for (size_t i = 0; i < std::min(rows.size(), derived_rows.size()); ++i) {
       const GuaranteeResult& row = certificate_.assessment.actual.guarantees[i];
-      if (released_ && !released::is_comparable(row)) continue;
       compare(fmt::format("guarantee {}", info_of(row.guarantee).id), rows[i], derived_rows[i],
               {"id", "word", "level", "accepted", "cells", "operations", "faults_bit", "recoveries", "threats"});
     }
@@ -304,15 +321,13 @@ class Verification {
     compare("the certificate", document_, derived, {"word", "coverage", "spaces"});
   }
 
-  Conclusion todays_conclusion() const {
-    return headers_.empty() ? certificate_.assessment.actual : released::todays_conclusion(today_, headers_.front());
-  }
-
-  void warn_of_todays_verdict() {
-    const Conclusion today = todays_conclusion();
-    if (today.verdict > certificate_.verdict())
-      console_.say(report::printable(fmt::format("warning: made under older rules; today it would be {}: {}",
-                                                 to_string(today.verdict), today.reason)));
+  // The obligations of today follow from the claims that the histories record.
+  void say_todays_verdict() {
+    if (headers_.empty()) return console_.say("today's rules give no verdict, because no history of the store is left");
+    today_.obligations = obligations_of(headers_.front(), certificate_.obligations.token_kinds);
+    assess_certificate(today_, {});
+    console_.say(report::printable(fmt::format("under today's rules, the same runs are {}: {}", report::status_word(today_.verdict()),
+                                               today_.assessment.actual.reason)));
   }
 
   const Value& document_;
@@ -320,11 +335,11 @@ class Verification {
   const std::string& folder_;
   const ModelCommands& models_;
   Console& console_;
-  const bool released_;         // made under the rules of an earlier release
-  Certificate again_, today_;   // as the stored runs say, under its own rules and under today's
+  Certificate again_, today_;   // as the stored runs say: within the limits of their first check, and now
   std::vector<Value> headers_;  // of the target's histories
   std::map<std::string, Value> settings_;  // in the history of each test case
-  size_t same_ = 0, different_ = 0, without_ = 0, pruned_ = 0, by_program_ = 0, limited_ = 0, unaudited_ = 0;
+  size_t same_ = 0, different_ = 0, without_ = 0, pruned_ = 0, by_program_ = 0, limited_ = 0, changed_ = 0;
+  size_t without_recovery_check_ = 0;
   std::optional<Error> error_;
   bool wrong_ = false;
 };
@@ -334,6 +349,14 @@ Result<void> check_model_names(const ModelCommands& models, const Certificate& c
     if (!name.empty() && std::ranges::count(certificate.cells, name, &CertificateCell::workload) == 0)
       return input_error(fmt::format("--model: expected a workload of the certificate, found {:?}", name));
   return {};
+}
+
+void add_unmet_verdict(const ReleaseGate& gate, Verification& verification, std::vector<std::string>& unmet) {
+  const Conclusion conclusion = verification.conclusion(gate);
+  if (const auto line = unmet_verdict(gate, conclusion)) unmet.insert(unmet.begin(), *line);
+  if (!gate.strict) return;
+  for (const std::string& line : conclusion.reservations()) unmet.push_back("--strict: " + line);
+  if (const std::string gap = verification.unchecked_text(); !gap.empty()) unmet.push_back("--strict: it was verified" + gap);
 }
 
 }  // namespace
@@ -353,12 +376,7 @@ Result<ExitCode> verify_certificate(const std::string& path, const ModelCommands
   Verification verification(*document, *certificate, folder, models, console);
   const auto code = verification.run();
   if (!code || !gate) return code;
-  const Conclusion conclusion = verification.conclusion(*gate);
-  if (const auto line = unmet_verdict(*gate, conclusion)) unmet->insert(unmet->begin(), *line);
-  if (gate->strict) {
-    for (const std::string& line : conclusion.reservations()) unmet->push_back("--strict: " + line);
-    if (const std::string gap = verification.unchecked_text(); !gap.empty()) unmet->push_back("--strict: it was verified" + gap);
-  }
+  if (!certificate->is_older()) add_unmet_verdict(*gate, verification, *unmet);
   if (unmet->empty() && *code == kExitValid && certificate->verdict() != gate->verdict)
     console.say(fmt::format("accepted{}: {}, it is {}", verification.unchecked_text(),
                             gate->known.entries.empty() ? "checked again" : "apart from the known failures",

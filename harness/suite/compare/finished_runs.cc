@@ -21,7 +21,8 @@ Result<ComparedTarget> runs_of_certificate(const std::filesystem::path& folder) 
   if (!certificate) return certificate.error();
   ComparedTarget target{.verdict = std::string(to_string(certificate->verdict())),
                         .skipped = certificate->inventory.exclusions()};
-  if (certificate->rules >= CertificateRules::kObligations)
+  // The rows of the first certificates followed from other obligations, which they did not store.
+  if (!certificate->obligations.guarantees.empty())
     target.certified = certificate->assessment.actual.guarantees;
   target.store_version = certificate->store_version;
   for (const CertificateCell& cell : certificate->cells) {
@@ -34,7 +35,7 @@ Result<ComparedTarget> runs_of_certificate(const std::filesystem::path& folder) 
     ComparedRun run{.verdict = std::string(to_string(cell.status())),
                     .witness = cell.witness,
                     .evidence = cell.evidence};
-    // Repetitions differ in their round or, in legacy profiles, in their seed.
+    // Repetitions differ in their round or, in the first release's certificates, in their seed.
     run.scenario = cell.id.substr(0, cell.id.rfind(".round"));
     const std::string seed = fmt::format("-{}", cell.seed);
     if (const size_t at = run.scenario.rfind(seed); at != std::string::npos)

@@ -11,7 +11,6 @@
 #include "harness/plan/items.h"
 #include "harness/plan/workload_choice.h"
 #include "harness/suite/planning/purpose.h"
-#include "harness/suite/released/planning.h"
 #include "nemesis/faults/ext4.h"
 #include "nemesis/selection.h"
 
@@ -58,6 +57,11 @@ void fit_nodes(TestSpec& spec, const TargetInfo* loaded) {
 bool is_in_process(const TestSpec& spec) {
   const auto plan = make_trial_plan(spec);
   return plan && plan->in_process;
+}
+
+std::string id_of(const ProfileCase& entry, int round) {
+  if (entry.control_for) return "control." + entry.name;
+  return round == 0 ? entry.name : entry.name + ".round" + std::to_string(round + 1);
 }
 
 // The least that plans a target at the request's location, without faults. Planning it tells what
@@ -112,7 +116,7 @@ TestSpec target_spec(const CertifyRequest& request) {
 }
 
 CaseFitter::CaseFitter(const CertifyRequest& request, int round)
-    : request_(request), round_(round), rules_(planning_rules_of(request)) {}
+    : request_(request), round_(round) {}
 
 Result<CaseFitter> CaseFitter::make(const CertifyRequest& request, int round) {
   CaseFitter fitter(request, round);
@@ -137,10 +141,9 @@ Result<void> CaseFitter::examine_target() {
 
   basic_workload_ = basic_workload_of(*plan_.target);
   if (request_.profile.cover && !plan_workload(basic_workload_)) basic_workload_ = spec_.workload;
-  for (const Nemesis* nemesis : all_nemeses())
-    if (rules_->knows(*nemesis)) faults_.push_back(find_fault(nemesis->kind()));
+  for (const Nemesis* nemesis : all_nemeses()) faults_.push_back(find_fault(nemesis->kind()));
   for (const auto& custom : plan_.own_faults)
-    if (rules_->knows(*custom) && std::ranges::count(faults_, custom->kind(), &Nemesis::kind) == 0)
+    if (std::ranges::count(faults_, custom->kind(), &Nemesis::kind) == 0)
       faults_.push_back(custom.get());
   return {};
 }
@@ -214,8 +217,7 @@ std::string CaseFitter::obstacle_to(const std::string& fault, TestSpec minimal,
                                     const Claims& claims, const TestSpec& test_case) const {
   if (const Nemesis* nemesis = find_fault(fault)) {
     minimal = with_trial_settings(std::move(minimal), *nemesis, test_case);
-    std::string why = rules_->exemption(*nemesis, claims, info_, options_in(minimal.set, *nemesis));
-    if (!why.empty()) return why;
+    if (std::string why = nemesis->beyond(claims, {}); !why.empty()) return why;
   }
   minimal.nemesis = std::vector<FaultSpec>{{fault}};
   const auto [error, is_new] = trial_errors_.try_emplace(spec_to_value(minimal).to_json());
@@ -223,7 +225,7 @@ std::string CaseFitter::obstacle_to(const std::string& fault, TestSpec minimal,
     if (const auto plan = make_plan(minimal, loaded(minimal)); !plan)
       error->second = plan.error().message;
   if (!error->second.empty()) return error->second;
-  // An action may have the name of a fault that was built in later.
+  // An action may have the name of a built-in fault.
   if (const Nemesis* nemesis = find_fault(fault);
       nemesis != nullptr && nemesis->is_action() && find_nemesis(fault) != nullptr)
     return "";
@@ -231,7 +233,7 @@ std::string CaseFitter::obstacle_to(const std::string& fault, TestSpec minimal,
   return unavailable == request_.unavailable_faults.end() ? "" : unavailable->second;
 }
 
-Result<Fit> CaseFitter::fit(ProfileCase entry, int repeat) const {
+Result<Fit> CaseFitter::fit(ProfileCase entry) const {
   if (!entry.control_for) entry.spec.target = target_for(entry.spec.workload);
   Fit fit;
   ProfileCase sized = entry;
@@ -243,7 +245,7 @@ Result<Fit> CaseFitter::fit(ProfileCase entry, int repeat) const {
   const auto has_faults = choose_faults(entry, claims, minimal, fit);
   if (!has_faults) return has_faults.error();
   if (!*has_faults) return fit;
-  auto spec = full_spec(entry, minimal, repeat);
+  auto spec = full_spec(entry, minimal);
   if (!spec) return spec.error();
   adapt_faults(*spec, fault_site(*served));
   if (const std::string why = obstacle_to_ext4(*spec, fault_site(*served)); !why.empty()) {
@@ -256,7 +258,7 @@ Result<Fit> CaseFitter::fit(ProfileCase entry, int repeat) const {
     fit.dropped.push_back(ruled_out({ItemKind::kTestCase, entry.name}, plan->fill.obstacle));
     return fit;
   }
-  fit.cell = SuiteCell{.cell = {.id = rules_->id(entry, *plan, round_),
+  fit.cell = SuiteCell{.cell = {.id = id_of(entry, round_),
                                 .spec = *spec,
                                 .negative_control = entry.control_for.has_value()},
                        .control_for = entry.control_for,
@@ -272,8 +274,8 @@ Result<Fit> CaseFitter::fit(ProfileCase entry, int repeat) const {
   note_settings_beyond(claims, *fit.cell);
   for (const OptionRole role : plan->unmapped_roles)
     fit.dropped.push_back(unmapped_role(info_of(role).name));
-  const bool paired =
-      entry.each_token_kind && plan->load->guarded() && rules_->pairs_tokens_in(round_);
+  // Later rounds can be cut short, which would leave half a pair.
+  const bool paired = entry.each_token_kind && plan->load->guarded() && round_ == 0;
   fit.fitted = fitted_case(entry, request_.profile, *spec, *plan, paired);
   return fit;
 }
@@ -291,8 +293,6 @@ std::optional<Plan> CaseFitter::choose_workload(const ProfileCase& entry, TestSp
     minimal.workload = workload;
     minimal.script = follows_script(workload) ? entry.spec.script : Value();
     auto plan = plan_claimed_workload(minimal, loaded(minimal));
-    if (plan && !rules_->could_run(*plan))
-      plan = input_error("in that release it needed more operations");
     if (plan) return std::move(*plan);
     fit.dropped.push_back(ruled_out({ItemKind::kWorkload, workload}, plan.error().message));
   }
@@ -346,7 +346,7 @@ bool CaseFitter::has_nothing_to_test(const TestSpec& asked,
   const std::string corruption(standard_nemesis(FaultEffect::kCorruption).kind());
   if (left.empty() && names_fault(asked, corruption)) return true;
   const auto wanted = faults_in(asked);
-  if (!rules_->trims_cases() || wanted.empty()) return false;
+  if (wanted.empty()) return false;
   const std::string& first = wanted.front().kind;
   if (first == corruption) return asked.sequences && left.front().kind != corruption;
   const Nemesis* built_in = find_nemesis(first);
@@ -378,14 +378,12 @@ void CaseFitter::adapt_faults(TestSpec& spec, const FaultSite& site) const {
   }
 }
 
-Result<TestSpec> CaseFitter::full_spec(const ProfileCase& entry, const TestSpec& minimal,
-                                       int repeat) const {
+Result<TestSpec> CaseFitter::full_spec(const ProfileCase& entry, const TestSpec& minimal) const {
   TestSpec spec = entry.spec;
   if (spec.workload != minimal.workload && !has_scripted_episodes(spec))
     spec.script = minimal.script;
   // Workloads that retire their keys would end before the first fault with a few.
-  if (spec.workload != minimal.workload && !entry.fallback.empty() && rules_->trims_cases())
-    spec.keys = TestSpec{}.keys;
+  if (spec.workload != minimal.workload && !entry.fallback.empty()) spec.keys = TestSpec{}.keys;
   spec.workload = minimal.workload;
   spec.nemesis = faults_in(entry.spec);
   keep_possible_episodes(spec);
@@ -405,7 +403,8 @@ Result<TestSpec> CaseFitter::full_spec(const ProfileCase& entry, const TestSpec&
                        spec.require.empty() && request_.requirements.empty() &&
                        obstacle_to(stalls).empty() &&
                        !request_.unavailable_faults.contains(std::string(stalls.kind()));
-  spec.seed = rules_->seed(request_.seed, entry, round_, repeat);
+  // Seeds follow from names, so that adding a test case does not change the others.
+  spec.seed = Rng(request_.seed).stream(entry.name + "/" + std::to_string(round_)).next() >> 32;
   if (!entry.control_for)
     for (const std::string& text : request_.requirements)
       if (auto set = set_option(spec, "require", text); !set) return set.error();

@@ -7,8 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/suite/planning/planning_rules.h"
+#include "harness/plan/plan.h"
 #include "harness/suite/planning/redundant_cases.h"
+#include "harness/suite/suite.h"
 
 namespace assay {
 
@@ -27,9 +28,8 @@ class CaseFitter {
   // The request must outlive it. Errors are the user's input.
   static Result<CaseFitter> make(const CertifyRequest& request, int round);
 
-  Result<Fit> fit(ProfileCase entry, int repeat = 0) const;
+  Result<Fit> fit(ProfileCase entry) const;
 
-  const PlanningRules& rules() const { return *rules_; }
   const TargetInfo& info() const { return info_; }
   const Plan& plan() const { return plan_; }  // of any workload that runs, without faults
   const std::vector<const Nemesis*>& faults() const { return faults_; }  // custom ones too
@@ -61,12 +61,11 @@ class CaseFitter {
   bool has_nothing_to_test(const TestSpec& asked, const std::vector<FaultSpec>& left) const;
   void note_settings_beyond(const Claims& claims, SuiteCell& cell) const;
   void adapt_faults(TestSpec& spec, const FaultSite& site) const;
-  Result<TestSpec> full_spec(const ProfileCase& entry, const TestSpec& minimal, int repeat) const;
+  Result<TestSpec> full_spec(const ProfileCase& entry, const TestSpec& minimal) const;
   bool applies(const std::string& setting, const TestSpec& spec) const;
 
   const CertifyRequest& request_;
   int round_;
-  std::unique_ptr<PlanningRules> rules_;
   TargetInfo info_;
   TestSpec spec_;  // that plan_ was made from
   Plan plan_;

@@ -42,9 +42,6 @@ class SuitePlanner {
     if (auto kept = keep_chosen_cases(); !kept) return kept.error();
     if (profile_.packs && !request_.no_pack && request_.cases.empty()) pack(round);
     keep_shard();
-    // The runs of an earlier release do not say what they tested.
-    if (!fitter_.rules().has_inventory())
-      std::erase_if(suite_.inventory.items, [](const InventoryItem& one) { return !one.asked; });
     suite_.untestable.allowed = allowed_gaps(request_, suite_.inventory);
     return std::move(suite_);
   }
@@ -239,8 +236,8 @@ class SuitePlanner {
     for (const FaultSpec& fault : faults) cases.push_back(with_fault(entry, fault.kind));
   }
 
-  Result<Fit> fit(const ProfileCase& entry, int repeat = 0) const {
-    auto fitted = fitter_.fit(entry, repeat);
+  Result<Fit> fit(const ProfileCase& entry) const {
+    auto fitted = fitter_.fit(entry);
     if (fitted) return fitted;
     return Error{
         fmt::format("{}: test case {}: {}", profile_.name, entry.name, fitted.error().message),
@@ -249,15 +246,15 @@ class SuitePlanner {
 
   // Transactions need not share the code or the claims of the store's other operations, so a
   // profile that covers them runs a case with both.
-  Result<void> fit_with_each_workload(ProfileCase entry, int repeat, std::vector<Fit>& fits) const {
-    const auto first = fit(entry, repeat);
+  Result<void> fit_with_each_workload(ProfileCase entry, std::vector<Fit>& fits) const {
+    const auto first = fit(entry);
     if (!first) return first.error();
     fits.push_back(*first);
     if (!profile_.cover || !first->cell || first->fitted.workload != entry.with_transactions)
       return {};
     entry.with_transactions.clear();
     entry.name += ".plain";
-    const auto second = fit(entry, repeat);
+    const auto second = fit(entry);
     if (!second) return second.error();
     if (second->fitted.workload != first->fitted.workload) fits.push_back(*second);
     return {};
@@ -279,13 +276,11 @@ class SuitePlanner {
     }
     std::vector<Fit> fits;
     std::set<std::string> catch_all;
-    for (int repeat = 0; repeat < fitter_.rules().repeats(); ++repeat)
-      for (const ProfileCase& entry : cases) {
-        if (auto added = fit_with_each_workload(entry, repeat, fits); !added) return added;
-        if (entry.each_remaining_fault || entry.each_fault || entry.each_action ||
-            entry.with_actions)
-          catch_all.insert(entry.name);
-      }
+    for (const ProfileCase& entry : cases) {
+      if (auto added = fit_with_each_workload(entry, fits); !added) return added;
+      if (entry.each_remaining_fault || entry.each_fault || entry.each_action || entry.with_actions)
+        catch_all.insert(entry.name);
+    }
     for (const Fit& one : fits) std::ranges::copy(one.dropped, std::back_inserter(dropped_));
     std::erase_if(fits, [](const Fit& one) { return !one.cell; });
     const auto is_removed = [this](const Fit& one) {
@@ -297,7 +292,7 @@ class SuitePlanner {
     std::ranges::transform(fits, fitted.begin(), &Fit::fitted);
     const std::vector<std::string> reasons = redundancies(fitted);
     for (size_t i = 0; i < fits.size(); ++i) {
-      if (fitter_.rules().trims_cases() && !reasons[i].empty()) {
+      if (!reasons[i].empty()) {
         dropped_.push_back(ruled_out({ItemKind::kTestCase, fitted[i].name}, reasons[i]));
         continue;
       }
@@ -312,7 +307,7 @@ class SuitePlanner {
   void exclude_items_of_removed_cases() {
     const ItemSet planned = planned_items(suite_);
     for (const ProfileCase& entry : expanded(profile_.removed_cases))
-      (void)fit_with_each_workload(entry, 0, removed_);
+      (void)fit_with_each_workload(entry, removed_);
     for (const Fit& one : removed_)
       for (const ItemId& id : one.cell ? one.cell->items : ItemSet{})
         if (!planned.contains(id)) exclude(id, "the profile is without " + one.cell->name);
@@ -424,7 +419,9 @@ class SuitePlanner {
 
   Result<void> add_controls() {
     for (const ProfileCase& entry : profile_.negative_controls) {
-      if (!fitter_.rules().wants_control(*entry.control_for, suite_.obligations)) continue;
+      const Obligation* obligation = suite_.obligations.find(*entry.control_for);
+      if (!suite_.obligations.claims(*entry.control_for) || !obligation->untestable.empty())
+        continue;
       const auto made = fit(entry);
       if (!made) return made.error();
       if (made->cell) add(*made->cell, false);
@@ -438,7 +435,7 @@ class SuitePlanner {
     suite_.cells.push_back(cell);
     for (size_t i = 1; paired && i < kinds.size(); ++i) {
       SuiteCell& twin = suite_.cells.emplace_back(cell);
-      twin.cell.id += fitter_.rules().id_separator() + kinds[i];
+      twin.cell.id += "." + kinds[i];
       twin.cell.spec.set[token_option()] = twin.claimed_settings[token_option()] = twin.token_kind =
           kinds[i];
     }

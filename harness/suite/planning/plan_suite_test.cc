@@ -128,22 +128,6 @@ TEST_F(PlanSuiteTest, CrashPointsStandInWhereAStoreCannotLosePower) {
   EXPECT_THAT(plan(points)->cells, testing::IsEmpty());
 }
 
-// Otherwise `verify` would miss test cases in the certificates of that release.
-TEST_F(PlanSuiteTest, AReleasedRequestGainsNoLaterFaultOrClaim) {
-  request_.target = "etcd";
-  const auto faults = [&] {
-    const auto suite = plan(R"({"name": "a", "nemesis": "kill", "each_remaining_fault": true})");
-    std::set<std::string> first;
-    for (const SuiteCell& cell : suite->cells) first.insert(cell.cell.spec.nemesis->front().kind);
-    return first;
-  };
-  EXPECT_THAT(faults(), testing::IsSupersetOf({"corruption", "crash-point", "disk-delay"}));
-  request_.planning = Planning::kSecondRelease;
-  EXPECT_THAT(faults(), testing::Contains("disk-delay"));
-  EXPECT_THAT(faults(),
-              testing::Not(testing::Contains(testing::AnyOf("corruption", "crash-point"))));
-}
-
 TEST_F(PlanSuiteTest, DropsAFaultThatTheMachineLacksAndNamesTheClaim) {
   request_.unavailable_faults = {{"power-loss", "no FUSE"}};
   const auto suite =
@@ -267,8 +251,6 @@ TEST_F(PlanSuiteTest, DropsACaseThatFittingMadeEqualButNotOneThatTheProfileRepea
   EXPECT_EQ(suite->cells.size(), 2U);
   EXPECT_THAT(suite->inventory.exclusions(),
               testing::Contains("test case fitted: it would equal a"));
-  request_.planning = Planning::kSecondRelease;
-  EXPECT_EQ(plan(cases)->cells.size(), 3U);
 }
 
 TEST_F(PlanSuiteTest, StrictDirectoryRulesAreBeyondAStoreThatDoesNotClaimThem) {

@@ -56,7 +56,6 @@ constexpr std::string_view kProfileSchema = R"json({
         "regression_of": {"type": "string", "title": "the store whose published bug it was written for; other stores run it last"},
         "required": {"type": "boolean", "title": "run it also where time is short"},
         "with_actions": {"type": "boolean", "title": "add the actions that can be repeated to its faults"},
-        "replaceable": {"type": "boolean", "title": "an extension's case of this name inherits nothing if it names a workload or faults"},
         "soak_percent": {"type": "integer", "minimum": 1, "maximum": 100, "title": "make it a soak of this share of the time budget, unless it has a soak of its own"},
         "repetitions": {"type": "integer", "minimum": 1, "title": "`compare` runs it only so often, unless --repetitions is given"},
         "runs_last": {"type": "boolean", "title": "where time is short, run it after all other cases"},
@@ -132,7 +131,6 @@ class ProfileReader {
                         "runs_last",
                         "required",
                         "with_actions",
-                        "replaceable",
                         "soak_percent",
                         "repetitions"};
     profile_.packs = json->bool_or("pack", false);

@@ -49,7 +49,6 @@ struct Profile {
   int rounds = 1;                    // at most
   std::optional<Nanos> time_budget;  // limits the rounds after the first
   std::optional<Nanos> target_time;  // only required test cases may end later
-  int legacy_seeds = 0;              // seeds per round of a legacy profile
   // What generated test cases start from. Without it, a profile runs only its own cases.
   std::optional<ProfileCase> cover;
   // By the user's "without". What only they would test is excluded, and not generated again.
@@ -60,8 +59,6 @@ struct Profile {
   bool packs = false;                 // its test cases share clusters
   bool later_episodes = false;        // after the first round, the faults of every case also meet
   std::vector<std::string> warnings;  // of names that match nothing
-
-  bool is_legacy() const { return legacy_seeds > 0; }
 };
 
 // A built-in profile by name, or a file (anything with a slash or ending in ".json").

@@ -22,12 +22,6 @@ Value overlaid(const Value& base, const Value& top) {
   return Value::object(std::move(members));
 }
 
-bool says_what_it_runs(const Value& entry) {
-  return !entry["workload"].is_null() || !entry["nemesis"].is_null() || !entry["script"].is_null();
-}
-
-// Users may have given a name to a case of their own before a built-in profile did. Such a case
-// must not inherit anything.
 Value merged_cases(const Value& base, const Value& extension, std::string_view list) {
   Value::Array cases;
   for (const Value& inherited : items_in(base[list]))
@@ -38,8 +32,6 @@ Value merged_cases(const Value& base, const Value& extension, std::string_view l
         std::ranges::find_if(cases, [&](const Value& item) { return item["name"] == own["name"]; });
     if (same == cases.end()) {
       cases.push_back(own);
-    } else if (same->bool_or("replaceable", false) && says_what_it_runs(own)) {
-      *same = own;
     } else {
       *same = overlaid(*same, own);
     }

@@ -83,22 +83,6 @@ TEST_F(ExtendedProfile, ChangesDropsAndAddsCasesAndStandsAloneAfterwards) {
   EXPECT_EQ(stored->cases[2].spec.nodes, 3);
 }
 
-TEST_F(ExtendedProfile, ANewerBuiltInCaseDoesNotChangeAnOwnCaseOfItsName) {
-  const auto loaded = load(R"({"extends": "release", "cases": [
-      {"name": "thread-stalls", "nemesis": "pause"}, {"name": "failed-calls", "rate": 7},
-      {"name": "sync-errors", "nemesis": "disk-error", "vary_values": true}]})");
-  ASSERT_TRUE(loaded.ok()) << loaded.error().message;
-  const auto spec = [&](const char* name) {
-    return std::ranges::find(loaded->cases, name, &ProfileCase::name)->spec;
-  };
-  EXPECT_EQ(spec("thread-stalls").workload, "register");
-  EXPECT_EQ(spec("thread-stalls").episodes, TestSpec().episodes);
-  EXPECT_EQ(spec("failed-calls").workload, "churn");
-  // Either would make a released extension contradict itself.
-  EXPECT_EQ(spec("sync-errors").episodes, TestSpec().episodes);
-  EXPECT_EQ(spec("sync-errors").value_bytes, TestSpec().value_bytes);
-}
-
 TEST_F(ExtendedProfile, MistakesAreReportedInTheirFile) {
   const std::pair<const char*, const char*> mistakes[] = {
       {R"({"extends": "mine.json"})", "at most 8 levels and no cycle"},

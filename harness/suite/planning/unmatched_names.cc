@@ -15,8 +15,7 @@ std::vector<std::string> unmatched_fingerprints(const KnownFailures& known) {
   };
   std::vector<std::string> words, warnings;
   for (const AnomalyKind& kind : anomaly_kinds())
-    words.insert(words.end(), {first_word(kind.fingerprint.empty() ? kind.check : kind.fingerprint),
-                               first_word(kind.released)});
+    words.push_back(first_word(kind.fingerprint.empty() ? kind.check : kind.fingerprint));
   std::erase(words, "");
   for (const KnownFailure& entry : known.entries) {
     std::vector<std::string> names =

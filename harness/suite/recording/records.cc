@@ -15,7 +15,6 @@
 #include "harness/plan/plan.h"
 #include "harness/plan/upgrade.h"
 #include "harness/suite/recording/seal.h"
-#include "harness/suite/released/legacy_profile.h"
 #include "results/files.h"
 #include "results/schema.h"
 #include "results/store.h"
@@ -257,8 +256,7 @@ Result<Records> read_records(const std::string& folder) {
 }
 
 Result<void> write_request(const std::string& folder, const CertifyRequest& request) {
-  if (!request.profile.is_legacy())
-    if (auto written = write_file(folder + "/profile.json", request.profile.text); !written) return written;
+  if (auto written = write_file(folder + "/profile.json", request.profile.text); !written) return written;
   return write_file(folder + "/certify.json", pretty_json(request_to_value(request)));
 }
 
@@ -270,16 +268,25 @@ Result<CertifyRequest> read_request(const std::string& folder) {
   if (request.shard > request.shards)
     return input_error(path + ": shard: expected at most " + std::to_string(request.shards) +
                        ", found " + std::to_string(request.shard));
-  const std::string name = request.profile.name;
-  const std::string hash(value->text_or("profile_hash", ""));
-  auto profile = hash.empty() ? legacy_profile(name) : load_profile(folder + "/profile.json");
-  if (!profile) return hash.empty() ? input_error(path + ": " + profile.error().message) : profile.error();
-  if (!hash.empty() && hash_text(profile->text) != hash)
-    return input_error(fmt::format("{}/profile.json: changed after the suite began: expected {}, found {}",
-                                   folder, hash, hash_text(profile->text)));
+  const std::string file = folder + "/profile.json", hash(value->text_or("profile_hash", ""));
+  if (hash.empty() && request.rules < kRules) return request;  // the first release stored no profile
+  const auto text = read_file(file);
+  if (!text) return text.error();
+  if (hash_text(*text) != hash)
+    return input_error(fmt::format("{}: changed after the suite began: expected {}, found {}", file, hash, hash_text(*text)));
+  if (request.rules < kRules) return request;
+  auto profile = load_profile(file);
+  if (!profile) return profile.error();
+  profile->name = request.profile.name;
   request.profile = std::move(*profile);
-  request.profile.name = name;
   return request;
+}
+
+Result<CertifyRequest> read_request_to_continue(const std::string& folder) {
+  auto request = read_request(folder);
+  if (!request || request->rules == kRules) return request;
+  return input_error(folder + ": expected a suite of this version of Assay, found one under older rules; "
+                              "finish it with the version that began it, or certify again");
 }
 
 Result<Certificate> read_certificate(const std::string& path) {

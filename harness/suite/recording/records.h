@@ -75,6 +75,8 @@ Result<Records> read_records(const std::string& folder);
 
 Result<void> write_request(const std::string& folder, const CertifyRequest& request);
 Result<CertifyRequest> read_request(const std::string& folder);
+// For --resume and merge. Refuses older rules, whose runs must not count in a certificate of today.
+Result<CertifyRequest> read_request_to_continue(const std::string& folder);
 
 // A certificate.json; its form is checked.
 Result<Certificate> read_certificate(const std::string& path);

@@ -7,12 +7,6 @@
 namespace assay {
 namespace {
 
-std::optional<int> rules_of(Planning planning) {
-  if (planning == Planning::kSecondRelease) return std::nullopt;
-  return static_cast<int>(planning == Planning::kToday ? CertificateRules::kInventory
-                                                       : CertificateRules::kObligations);
-}
-
 void request_fields(JsonFields& f, CertifyRequest& x) {
   using enum FieldPresence;
   const auto positive = described_as(R"({"type": "integer", "minimum": 1})");
@@ -42,18 +36,11 @@ void request_fields(JsonFields& f, CertifyRequest& x) {
   f(kIfSet, "hosts", x.hosts);
   f(kSparse, "nodes", x.nodes, "", positive);
   f.derived(
-      kIfSet, "profile_hash",
-      [&] { return x.profile.is_legacy() ? std::string() : hash_text(x.profile.text); },
+      kIfSet, "profile_hash", [&] { return hash_text(x.profile.text); },
       "hash of profile.json in the same folder");
   f(kIfSet, "require", x.requirements);
-  f.through(
-      kSparse, "rules", [&] { return rules_of(x.planning); },
-      [&](std::optional<int> rules) {
-        x.planning =
-            rules == rules_of(Planning::kToday) ? Planning::kToday : Planning::kFourthRelease;
-      },
-      "absent or 3: the suite is planned as earlier releases did",
-      described_as(R"({"enum": [3, 5]})"));
+  f(kAlways, "rules", x.rules, "the version of the rules under which the suite began",
+    RangeForm{1, kRules});
   f(kIfSet, "allow_untested", x.allow_untested);
   f(kAlways, "timing", x.timing, "",
     described_as(R"({"type": "object", "additionalProperties": false, "properties": {
@@ -79,7 +66,7 @@ Value request_to_value(const CertifyRequest& request) {
 }
 
 CertifyRequest request_from_value(const Value& value) {
-  CertifyRequest request{.planning = Planning::kSecondRelease};  // which wrote no rules
+  CertifyRequest request{.rules = 1};  // which had no number
   RecordForm{request_fields}.read(value, request);
   return request;
 }

@@ -3,6 +3,7 @@
 #include "checkers/history/json_text.h"
 #include "harness/suite/recording/records.h"
 #include "results/schema.h"
+#include "targets/digest/sha256.h"
 
 namespace assay {
 namespace {
@@ -17,16 +18,16 @@ TEST(RequestJson, IsWrittenAsItWasRead) {
       R"({"format":"assay-certify","version":1,"target":"raft","settings":{"raft.x":"1"},)"
       R"("profile":"quick","contract":"weak","seed":3,"shard":1,"shards":2,"time_limit":0,)";
   for (const char* rest :
-       {R"("timing":{},"unavailable_faults":{}})",
-        R"("rules":3,"timing":{},"unavailable_faults":{}})",
+       {R"("profile_hash":"HASH","rules":3,"timing":{},"unavailable_faults":{}})",
         R"("backend":"sim","label":"v2","cases":["a"],"no_pack":true,"no_trace":true,)"
-        R"("net":"proxy","hosts":"h.json","nodes":5,"require":["failover<2s"],"rules":5,)"
+        R"("net":"proxy","hosts":"h.json","nodes":5,"profile_hash":"HASH",)"
+        R"("require":["failover<2s"],"rules":8,)"
         R"("allow_untested":["power-loss"],"timing":{"op-timeout":"2s"},)"
         R"("unavailable_faults":{"freeze":"needs root"}})"}) {
-    const std::string text = head + rest;
+    std::string text = head + rest;
+    text.replace(text.find("HASH"), 4, hash_text(""));
     EXPECT_EQ(misfit_of_request(text), "");
-    CertifyRequest request = request_from_value(*parse_json(text, "s"));
-    request.profile.legacy_seeds = 1;  // so it has no hash
+    const CertifyRequest request = request_from_value(*parse_json(text, "s"));
     EXPECT_EQ(request_to_value(request).to_json(), text);
   }
 }

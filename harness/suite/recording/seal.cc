@@ -57,8 +57,8 @@ Value sealed(const Value& document, const std::map<std::string, std::string>& pa
 
 std::vector<std::string> broken_seals(const Value& document, const Certificate& certificate,
                                       const std::string& folder) {
-  const bool is_sealed =
-      certificate.rules >= CertificateRules::kObligations || !document["digest"].is_null();
+  constexpr int64_t kFirstSealedRules = 3;
+  const bool is_sealed = certificate.rules >= kFirstSealedRules || !document["digest"].is_null();
   std::vector<std::string> broken;
   if (is_sealed && document.text_or("digest", "") != digest_of(document))
     broken.emplace_back("certificate.json: changed after it was written");

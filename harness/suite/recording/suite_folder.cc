@@ -61,7 +61,7 @@ Result<void> seal_request(CertifyRequest& request) {
   Result<void> sealed = seal_settings(request.target, request.settings);
   Profile& profile = request.profile;
   const auto json = parse_config(profile.text, profile.name);
-  if (!sealed || !json) return sealed;  // an early release's profile has no text
+  if (!sealed || !json) return sealed;
   const Value safe = with_changed_texts(*json, [&](std::string_view name, std::string_view text) {
     std::map<std::string, std::string> one{{std::string(name), std::string(text)}};
     if (sealed && name.find('.') != name.npos) sealed = seal_settings(request.target, one);
@@ -93,7 +93,7 @@ Result<SuiteFolder> open_suite_folder(const CertifyOptions& options, Console& co
   if (!lock) return lock.error();
   if (is_new)
     if (auto written = write_request(*path, request); !written) return written.error();
-  auto stored = read_request(*path);
+  auto stored = read_request_to_continue(*path);
   if (!stored) return stored.error();
   if (!is_new)
     if (auto taken = take_credentials(request.settings, *stored); !taken) return taken.error();

@@ -48,7 +48,6 @@ Result<void> ClientWatchStream::add(const Value& event) {
 }
 
 Result<Value> ClientWatchStream::finish(const Value& response) {
-  if (watch_seen(response)) return response;  // older clients return the history's form themselves
   for (const WatchEnd end : {WatchEnd::kDone, WatchEnd::kCut, WatchEnd::kCompacted}) {
     if (response.text_or("end", "") != to_string(end) || !response["events"].is_null()) continue;
     seen_.end = end;

@@ -15,7 +15,7 @@ TEST(ExecWatchStream, RecordsProgressSplitsAndWhereToResume) {
   const Value recorded = *parse_value(R"({"events":[[5,"a","put",1],[5,"b","delete",null]],
       "progress":[[8,2]],"start":4,"split":[5],"next":9,"end":"compacted","compact_revision":12})");
   EXPECT_EQ(*stream.finish(*parse_value(R"({"end":"compacted","compact_revision":12})")), recorded);
-  EXPECT_EQ(*ClientWatchStream(0).finish(recorded), recorded);
+  EXPECT_FALSE(ClientWatchStream(0).finish(recorded)) << "events in the response would be lost";
 }
 
 TEST(ExecWatchStream, ACompactionWithoutARevisionCoversTheNextOne) {
