@@ -1,7 +1,7 @@
 set(json nlohmann_json::nlohmann_json)
 
 assay_module(targets_api FOLDERS api DEPS checkers_history)
-assay_module(targets_encoding FOLDERS encoding)
+assay_module(targets_encoding FOLDERS encoding DEPS Boost::headers)
 assay_module(targets_digest FOLDERS digest DEPS crypto)
 assay_module(targets_asio FOLDERS asio DEPS Boost::headers)
 assay_module(targets_asio_process FOLDERS asio/process DEPS targets_asio boost_process)

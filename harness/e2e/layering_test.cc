@@ -97,7 +97,7 @@ const std::vector<Rule>& libraries() {
       {"hiredis/", {"targets/adapters/redis/redis_connection"}},
       {"grpc/", {"targets/adapters/kv/grpc_call.cc"}},
       {"google/protobuf/", {"targets/adapters/kv/etcd_messages.cc"}},
-      {"boost/beast", {"targets/stores/kv/http/", "targets/stores/raft/server/", "targets/asio/"}},
+      {"boost/beast", {"targets/stores/kv/http/", "targets/stores/raft/server/", "targets/asio/", "targets/encoding/"}},
       {"fmt/", {"checkers/history/formatting."}},
       {"CLI/", {"harness/cli/", "targets/stores/raft/server/command_line.cc"}},
   };

@@ -301,7 +301,7 @@ TEST(Agent, FetchReadsAFilePieceByPiece) {
   for (bool eof = false; !eof;) {
     const json reply = agent.ask(
         {{"do", "fetch"}, {"path", folder.path("file")}, {"offset", got.size()}, {"max", 30'000}});
-    got += *decode_base64_strict(reply["data"].get<std::string>());
+    got += *decode_base64(reply["data"].get<std::string>());
     EXPECT_EQ(reply["size"], text.size());
     eof = reply["eof"];
   }

@@ -110,7 +110,7 @@ void set_fields(const kv::JsonNode& object, pb::Message& message) {
         set_fields(json, *set.MutableMessage(&message, field));
         break;
       case ProtoField::TYPE_BYTES:
-        set.SetString(&message, field, std::get<std::string>(decode_base64(json.text)));
+        set.SetString(&message, field, decode_base64(json.text).value());
         break;
       case ProtoField::TYPE_INT64:
         set.SetInt64(&message, field, quoted_number<int64_t>(json));

@@ -35,9 +35,7 @@ inline std::optional<int64_t> number_in(const kv::JsonNode& object, std::string_
 inline std::optional<std::string> bytes_in(const kv::JsonNode& object, std::string_view name) {
   const kv::JsonNode* node = object.find(name);
   if (node == nullptr) return "";
-  auto decoded = decode_base64(node->text);
-  if (std::holds_alternative<BadBase64>(decoded)) return std::nullopt;
-  return std::move(std::get<std::string>(decoded));
+  return decode_base64(node->text);
 }
 
 }  // namespace assay

@@ -116,7 +116,7 @@ struct Fetching : std::enable_shared_from_this<Fetching> {
     });
   }
   void take(const Json& reply) {
-    const auto chunk = decode_base64_strict(reply.value("data", ""));
+    const auto chunk = decode_base64(reply.value("data", ""));
     if (!chunk) return done(environment_error("the agent sent invalid base64"));
     content.bytes += *chunk;
     const bool eof = reply.value("eof", true);

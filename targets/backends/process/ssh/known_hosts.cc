@@ -10,7 +10,6 @@
 #include <sstream>
 
 #include "checkers/history/formatting.h"
-#include "targets/agent/process/child.h"
 #include "targets/backends/process/ssh/shell_words.h"
 #include "targets/encoding/base64.h"
 
@@ -36,7 +35,7 @@ std::string host_key_fingerprint(std::string_view key) {
 // The field is |1|salt|HMAC-SHA1(salt, name).
 bool matches_hashed_host(const std::string& field, const std::string& name) {
   const size_t bar = field.rfind('|');
-  const auto salt = decode_base64_strict(field.substr(3, bar - 3));
+  const auto salt = decode_base64(field.substr(3, bar - 3));
   unsigned char hash[SHA_DIGEST_LENGTH];
   return salt && salt->size() == sizeof hash &&
          HMAC(EVP_sha1(), salt->data(), sizeof hash, unsigned_bytes(name), name.size(), hash,
@@ -83,13 +82,7 @@ KnownHosts::KnownHosts(const Host& host) : host_(host) {
 }
 
 void KnownHosts::read(const std::string& file, Name& name) {
-  std::ifstream whole(file);
-  if (!whole) return;
-  // Exit code 1 means "no match". No other failure may pass for that: it could hide a revocation.
-  const auto found = agent::run_tool(
-      {"sh", "-c", R"(ssh-keygen -F "$1" -f "$2" || [ $? = 1 ])", "sh", name.text, file});
-  std::istringstream matching(found ? found->out : "");
-  std::istream& lines = found ? static_cast<std::istream&>(matching) : whole;
+  std::ifstream lines(file);
   for (std::string line; std::getline(lines, line);) {
     std::istringstream fields(line);
     std::string hosts, type, encoded;
@@ -99,8 +92,8 @@ void KnownHosts::read(const std::string& file, Name& name) {
     if (hosts == "@cert-authority") marker = Marker::kAuthority;
     if (marker != Marker::kNone) fields >> hosts;
     if (hosts.starts_with('#') || hosts.starts_with('@') || !(fields >> type >> encoded)) continue;
-    if (!found && !matches_host(hosts, name.text)) continue;
-    const auto key = decode_base64_strict(encoded);
+    if (!matches_host(hosts, name.text)) continue;
+    const auto key = decode_base64(encoded);
     if (type.starts_with("rsa-sha2-")) type = "ssh-rsa";
     if (key && (marker == Marker::kRevoked || host_key_type(*key) == type))
       name.entries.push_back({marker, *key, file});

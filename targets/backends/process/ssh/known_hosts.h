@@ -13,7 +13,7 @@ namespace assay {
 
 class KnownHosts {
  public:
-  // Blocks briefly: asks `ssh-keygen -F`, and matches the names itself if that cannot run.
+  // Reads the files. libssh2's own reader knows neither patterns nor revoked keys.
   explicit KnownHosts(const Host& host);
 
   // `key` is in wire format. The error for a revoked, changed or unknown key says what to do.

@@ -59,7 +59,7 @@ client 'Host n1' 'HostKeyAlias n1'
 server 'Port 22' 'Port 2222' "HostKey $PWD/host" "AuthorizedKeysFile $PWD/authorized"
 )sh";
 
-// These also run with ssh and ssh-keygen hidden from Assay.
+// These also run with ssh hidden from Assay.
 constexpr LoginCase kHostKeyCases[] = {
     {"ShortName", kLibssh2, ""},
     {"NameList", kLibssh2, R"(known "a,N1,b $K")"},
@@ -256,11 +256,8 @@ TEST_P(OpenSshHostKeys, AgreeWithAndWithoutOpenSshInstalled) {
   const LoginOutcome expected = GetParam().expected;
   expect_of_ssh(expected);
   expect_of_assay(expected);
-  for (const char* program : {"ssh", "ssh-keygen"}) {
-    SCOPED_TRACE(fmt::format("without {}", program));
-    hide(program);
-    expect_of_assay(expected == kFallback ? kLibssh2 : expected);
-  }
+  hide("ssh");
+  expect_of_assay(expected == kFallback ? kLibssh2 : expected);
 }
 INSTANTIATE_TEST_SUITE_P(Cases, OpenSshHostKeys, testing::ValuesIn(kHostKeyCases),
                          testing::PrintToStringParamName());

@@ -105,10 +105,8 @@ void GatewayDecoder::bytes(const JsonNode& node, std::string& out) {
   if (node.kind == Kind::kNull) return;
   if (node.kind != Kind::kString) return mistyped(node, "[]uint8");
   auto decoded = decode_base64(node.text);
-  if (const auto* bad = std::get_if<BadBase64>(&decoded)) {
-    return refuse(3, "illegal base64 data at input byte " + std::to_string(bad->at));
-  }
-  out = std::move(std::get<std::string>(decoded));
+  if (!decoded) return refuse(3, "illegal base64 data");
+  out = std::move(*decoded);
 }
 
 void GatewayDecoder::number(const JsonNode& node, int64_t& out) {

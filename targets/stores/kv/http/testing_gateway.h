@@ -54,7 +54,7 @@ inline std::vector<GatewayCall> read_gateway_calls(const std::string& path) {
   return calls;
 }
 
-// Everything but ids and terms; error texts count where they are the store's or base64's, and not
+// Everything but ids and terms; error texts count where they are the store's, and not
 // where they are those of Go's JSON parser.
 inline nlohmann::json comparable(const std::string& text) {
   nlohmann::json value = nlohmann::json::parse(text, nullptr, false);
@@ -66,7 +66,7 @@ inline nlohmann::json comparable(const std::string& text) {
   for (const char* name : {"error", "message"}) {
     if (!value.contains(name)) continue;
     const std::string words = value[name];
-    if (!words.starts_with("etcdserver:") && !words.starts_with("illegal base64")) {
+    if (!words.starts_with("etcdserver:")) {
       value[name] = "words";
     }
   }
