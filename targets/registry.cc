@@ -10,7 +10,6 @@
 #include "targets/api/target.h"
 #include "targets/adapters/etcd/etcd.h"
 #include "targets/adapters/etcd/etcd_endpoints.h"
-#include "targets/adapters/redis/redis.h"
 
 // One line per target, in the order in which they are shown; the naive ones, which are there to be
 // convicted, come after them.
@@ -18,7 +17,6 @@
   X(raft_target)           \
   X(etcd_target)           \
   X(etcd_endpoints_target) \
-  X(redis_target)          \
   X(memory_target)         \
   X(memory_broker_target)
 

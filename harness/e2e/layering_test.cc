@@ -325,7 +325,6 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"checkers/cluster/node_exits.cc", {"corruption", "restart"}},  // and a noun that is counted
       {"targets/adapters/bundled_target.cc", {"corruption"}},
       {"targets/adapters/etcd/etcd.cc", {"corruption"}},
-      {"targets/adapters/redis/redis.cc", {"corruption"}},
       // The class of a client's error.
       {"targets/adapters/kv/kv_client.cc", {"reset"}},
       {"targets/adapters/redis/redis_client.cc", {"reset"}},

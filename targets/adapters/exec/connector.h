@@ -14,6 +14,7 @@ class Connector {
   virtual ClientKind client_kind() const { return ClientKind::kInDriver; }
   virtual Nanos client_thread_cpu(Loop&) const { return {}; }
   virtual ClientPrograms* programs() { return nullptr; }
+  virtual Result<void> fits(int /*nodes*/) const { return {}; }  // as in Daemons
   // Files that its behavior depends on, besides those that the description names.
   virtual std::vector<std::string> files() const { return {}; }
 

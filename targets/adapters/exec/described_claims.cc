@@ -50,7 +50,8 @@ Claims claims_with_settings(Claims claims, const Value& options, const TargetSet
 
 bool takes_any_text(const Value& option) {
   return option.is_object() &&
-         std::ranges::all_of(std::array{"values", "claims", "roles", "stress", "changeable"},
+         std::ranges::all_of(std::array{"values", "claims", "roles", "stress", "changeable", "range",
+                                        "draw"},
                              [&](const char* list) { return option[list].is_null(); });
 }
 

@@ -283,6 +283,8 @@ std::string_view description_schema() {
         "properties": {
           "default": {"description": "its value without --set", "type": "string"},
           "values": {"description": "the only values allowed", "type": "array", "minItems": 1, "items": {"type": "string"}},
+          "range": {"description": "it takes only whole numbers within these bounds", "$ref": "#/$defs/bounds"},
+          "draw": {"description": "without --set, each run draws a whole number within these bounds; `compare` takes the default", "$ref": "#/$defs/bounds"},
           "summary": {"description": "what it sets, in a few words", "type": "string"},
           "roles": {"description": "for each preset of `assay list presets` that the option serves, its values; the seed picks one", "type": "object",
                     "additionalProperties": {"type": "array", "minItems": 1, "items": {"type": "string"}}},
@@ -324,6 +326,7 @@ std::string_view description_schema() {
   "$defs": {
     "command": {"type": "array", "minItems": 1, "items": {"type": "string"}},
     "duration": {"type": "string"},
+    "bounds": {"type": "array", "minItems": 2, "maxItems": 2, "items": {"type": "integer", "minimum": 0, "maximum": 1000000000000000}},
     "victims": {"description": "the selectors to draw from where --nemesis names none", "type": "array", "minItems": 1,
                 "items": {"enum": ["one", "minority", "majority", "all", "leader", "follower", "followers"]}},
     "isolation": {

@@ -24,6 +24,7 @@
 #include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/described_membership.h"
 #include "targets/adapters/exec/endpoints.h"
+#include "targets/adapters/exec/number_options.h"
 #include "targets/adapters/exec/program_connector.h"
 #include "targets/adapters/exec/running_cluster.h"
 
@@ -80,8 +81,8 @@ Op first_request(const Description& description) {
 
 class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
  public:
-  ExecTarget(std::shared_ptr<const Description> description, TargetInfo::Settings settings)
-      : Deployment(std::move(description), std::move(settings)) {
+  ExecTarget(std::shared_ptr<const Description> description, TargetSettings settings, TargetSettings drawn)
+      : Deployment(std::move(description), std::move(settings)), drawn_(std::move(drawn)) {
     if (d_->membership) membership_ = std::make_unique<DescribedMembership>(*this, *d_->membership);
     abilities_.membership = membership_.get();
     abilities_.custom_faults = this;
@@ -139,6 +140,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
   }
   std::vector<Symbol> ops() const override { return d_->ops; }
   bool names_its_ops() const override { return d_->names_its_ops; }
+  TargetSettings drawn() const override { return drawn_; }
   std::vector<StoreView> views() const override { return d_->views; }
   std::vector<ListedWorkload> workloads() const override {
     std::vector<ListedWorkload> listed = d_->workloads;
@@ -149,7 +151,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
   std::vector<NodeInfo> running_nodes() const override { return running_; }
   int nodes_max() const override { return d_->nodes_max; }
   Result<void> fits(int nodes) const override {
-    if (nodes <= nodes_max()) return {};
+    if (nodes <= nodes_max()) return connector_->fits(nodes);
     return input_error(fmt::format("--nodes: expected at most {} for {}, found {}", nodes_max(), d_->name, nodes));
   }
   Nanos ready_within() const override { return d_->ready.within; }
@@ -440,6 +442,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
                              leader.to_json());
   }
 
+  const TargetSettings drawn_;
   std::vector<NodeInfo> running_;
   std::vector<std::string> hosts_;  // of running_, as the user named them
   std::string key_prefix_;
@@ -450,8 +453,10 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
 };
 
 Result<std::unique_ptr<Target>> make_exec_target(std::shared_ptr<const Description> description,
-                                                 const TargetSettings& settings) {
-  auto target = std::make_unique<ExecTarget>(std::move(description), settings);
+                                                 TargetSettings settings, uint64_t seed) {
+  auto drawn = settle_numbers(description->name, description->options_json, seed, settings);
+  if (!drawn) return drawn.error();
+  auto target = std::make_unique<ExecTarget>(std::move(description), std::move(settings), std::move(*drawn));
   if (auto valid = target->check_settings(); !valid) return valid.error();
   if (auto attached = target->attach(); !attached) return attached.error();
   if (auto chosen = target->choose_connector(); !chosen) return chosen.error();
@@ -459,11 +464,11 @@ Result<std::unique_ptr<Target>> make_exec_target(std::shared_ptr<const Descripti
 }
 
 Result<std::unique_ptr<Target>> make_described_target(const std::shared_ptr<const Description>& description,
-                                                      const TargetSettings& settings) {
-  if (description->parts.empty()) return make_exec_target(description, settings);
+                                                      const TargetSettings& settings, uint64_t seed) {
+  if (description->parts.empty()) return make_exec_target(description, settings, seed);
   TargetsByKind parts;
   for (const Description& part : description->parts) {
-    auto target = make_exec_target({description, &part}, settings);
+    auto target = make_exec_target({description, &part}, settings, seed);
     if (!target) return target;
     parts[part.group_kind] = std::move(*target);
   }
@@ -492,8 +497,8 @@ TargetInfo exec_target(Description description) {
   if (!shared->endpoints.empty() && std::count(shared->ops.begin(), shared->ops.end(), f::compact) > 0)
     info.options.push_back({kAllowCompaction, "false",
                             "let workloads compact a running cluster, which affects ALL its keys"});
-  info.make = [shared](const TargetInfo::Settings& settings, uint64_t) {
-    return make_described_target({shared, &chosen_layout(*shared, settings)}, settings);
+  info.make = [shared](const TargetInfo::Settings& settings, uint64_t seed) {
+    return make_described_target({shared, &chosen_layout(*shared, settings)}, settings, seed);
   };
   return info;
 }

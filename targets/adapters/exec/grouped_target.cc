@@ -28,6 +28,7 @@ class GroupedTarget final : public Target, Daemons, NodeCommands, Installation, 
   Claims claims() const override { return main().claims(); }
   std::vector<Symbol> ops() const override { return main().ops(); }
   bool names_its_ops() const override { return main().names_its_ops(); }
+  TargetSettings drawn() const override { return main().drawn(); }
   std::vector<StoreView> views() const override { return main().views(); }
   std::vector<ListedWorkload> workloads() const override { return main().workloads(); }
   std::string_view log_finding(std::string_view line) const override {

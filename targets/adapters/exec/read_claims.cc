@@ -1,5 +1,6 @@
 // Reads a description's claims and options.
 #include <algorithm>
+#include <utility>
 
 #include "checkers/history/claim_info.h"
 #include "checkers/history/formatting.h"
@@ -29,6 +30,18 @@ void read_roles(DescriptionReader& in, const Value& json, SettingInfo& option) {
       option.roles[*role].emplace_back(value.as_text());
     }
   }
+}
+
+void read_bounds(DescriptionReader& in, const Value& json, SettingInfo& option) {
+  for (const char* name : {"range", "draw"})
+    if (const Value& bounds = json[name];
+        bounds.is_array() && bounds.as_array()[0].as_int() > bounds.as_array()[1].as_int())
+      in.wrong({"options", option.name, name},
+               "expected the lower bound first, found " + bounds.to_json());
+  if (!json["draw"].is_array()) return;
+  option.compared = std::exchange(option.fallback, kDrawn);
+  option.summary += fmt::format(" (drawn: at random, {} to {})", json["draw"].as_array()[0].as_int(),
+                                json["draw"].as_array()[1].as_int());
 }
 
 void check_damage(DescriptionReader& in, const DamageClaim& claim) {
@@ -84,6 +97,7 @@ void read_options(DescriptionReader& in, const Value& json, Description& d) {
     if (!option["changeable"].is_null() && !option["claims"].is_null())
       in.wrong({"options", text, "changeable"}, R"(expected it or "claims", found both)");
     read_roles(in, option, d.options.back());
+    read_bounds(in, option, d.options.back());
     in.settings.emplace_back(text, fallback);
   }
 }

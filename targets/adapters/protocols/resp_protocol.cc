@@ -1,3 +1,4 @@
+#include "checkers/history/formatting.h"
 #include "targets/adapters/protocols/protocols.h"
 #include "targets/adapters/redis/redis_client.h"
 #include "targets/adapters/redis/redis_members.h"
@@ -16,6 +17,11 @@ class RespConnector : public exec::Connector {
 
   std::string protocol() const override { return kRespProtocol; }
   bool routes() const override { return routes_; }
+  Result<void> fits(int nodes) const override {
+    if (options_.wait < nodes) return {};
+    return input_error(fmt::format("{}.wait: expected at most {}, the replicas of {} nodes, found {}",
+                                   context_.owner, nodes - 1, nodes, options_.wait));
+  }
 
   void begin(const Layout& layout, Nanos op_timeout, int) override {
     layout_ = layout;

@@ -39,8 +39,6 @@ std::string primary_of(const Layout& layout, const Fields& fields) {
 
 }  // namespace
 
-const std::vector<std::string> kRedisStatusCommand = {"INFO", "persistence", "replication"};
-
 void fetch_redis_status(Loop& loop, const Layout& layout, const NodeInfo& node, Callback<Value> done,
                         const RedisAccess& access) {
   const auto answered = [layout, node, done = std::move(done)](const Result<RedisReply>& reply) {
@@ -48,7 +46,7 @@ void fetch_redis_status(Loop& loop, const Layout& layout, const NodeInfo& node, 
     if (reply->kind == RedisReply::Kind::kError) return done(environment_error(reply->text));
     done(redis_status_of(layout, node, reply->text));
   };
-  ask_redis(loop, node, kRedisStatusCommand, answered, access);
+  ask_redis(loop, node, {"INFO", "persistence", "replication"}, answered, access);
 }
 
 Result<Value> redis_status_of(const Layout& layout, const NodeInfo& node, std::string_view info) {
@@ -59,27 +57,6 @@ Result<Value> redis_status_of(const Layout& layout, const NodeInfo& node, std::s
   if (!leads && role != "slave") return environment_error("no answer to INFO");
   return Value::object({{Symbol("role"), leads ? "leader" : "follower"},
                         {Symbol("leader"), leads ? node.name : primary_of(layout, fields)}});
-}
-
-SentinelView sentinel_view_of(const std::vector<std::string>& said) {
-  SentinelView view;
-  std::string instance;
-  bool connected = false;
-  for (size_t i = 0; i + 1 < said.size(); i += 2) {
-    const std::string& name = said[i];
-    const std::string& value = said[i + 1];
-    if (name == "ip") instance = value;
-    if (name == "port") instance += ":" + value;
-    if (name == "flags") connected = value.find("disconnected") == value.npos;
-    // How long one has been under way; 0: it was answered.
-    if (name != "last-ping-sent") continue;
-    if (connected && value == "0") {
-      ++view.reached;
-    } else {
-      view.unreached = instance;
-    }
-  }
-  return view;
 }
 
 }  // namespace assay
