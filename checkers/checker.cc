@@ -7,7 +7,7 @@
 #include "checkers/episode_context.h"
 #include "checkers/fact_table.h"
 #include "checkers/facts.h"
-#include "checkers/history/claimed.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/history/unfinished.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/leased_reads.h"

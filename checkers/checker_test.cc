@@ -6,8 +6,8 @@
 #include <set>
 
 #include "checkers/history/history_io.h"
-#include "checkers/history/rng.h"
-#include "checkers/history/test_history.h"
+#include "checkers/base/rng.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/registry.h"
 
 namespace assay {

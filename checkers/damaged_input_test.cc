@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "checkers/checker.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 
 namespace assay {
 namespace {

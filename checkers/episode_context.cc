@@ -6,7 +6,7 @@
 
 #include "checkers/affected_nodes.h"
 #include "checkers/history/episode_lines.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/words.h"
 

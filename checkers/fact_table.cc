@@ -6,8 +6,8 @@
 
 #include "checkers/facts.h"
 #include "checkers/history/api_call.h"
-#include "checkers/history/claimed.h"
-#include "checkers/history/formatting.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/rules.h"

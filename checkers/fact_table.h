@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "checkers/checker.h"
-#include "checkers/history/claim_types.h"
+#include "checkers/claims/claim_types.h"
 
 namespace assay {
 

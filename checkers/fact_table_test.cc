@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "checkers/history/rules.h"
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 
 namespace assay::fact_table_test {
 namespace {

@@ -4,7 +4,7 @@
 #include <unordered_map>
 
 #include "checkers/findings.h"
-#include "checkers/history/claimed.h"
+#include "checkers/claims/claimed.h"
 
 namespace assay {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <unordered_map>
 
-#include "checkers/history/claimed.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/kept_tokens.h"
 #include "checkers/serving_node.h"

@@ -5,9 +5,9 @@
 #include <ranges>
 
 #include "checkers/facts.h"
-#include "checkers/history/claimed.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/history/op_classes.h"
-#include "checkers/history/owed.h"
+#include "checkers/timeline/owed.h"
 #include "checkers/planted/planter.h"
 
 namespace assay {

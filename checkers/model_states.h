@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/history/value.h"
+#include "checkers/base/value.h"
 
 namespace assay {
 

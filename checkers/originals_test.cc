@@ -6,7 +6,7 @@
 #include <iostream>
 
 #include "checkers/checker.h"
-#include "checkers/history/formats/history_export.h"
+#include "checkers/formats/history_export.h"
 #include "checkers/history/history_io.h"
 #include "checkers/testing/testing_manifest.h"
 

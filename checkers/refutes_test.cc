@@ -7,7 +7,7 @@
 
 #include "checkers/check_model.h"
 #include "checkers/history/history_io.h"
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/models/registry.h"
 #include "checkers/registry.h"
 #include "checkers/testing/testing_manifest.h"

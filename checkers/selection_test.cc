@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/history/history_io.h"
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/testing/testing_paths.h"
 
 namespace assay::selection_test {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/history/claimed.h"
-#include "checkers/history/formatting.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/base/formatting.h"
 
 namespace assay {
 namespace {

@@ -2,7 +2,7 @@
 # Builds without unity leave them out, so that a missing #include still shows there.
 if(ASSAY_PROGRAMS AND CMAKE_UNITY_BUILD AND NOT ASSAY_SANITIZE)
   set(headers algorithm array chrono cmath deque filesystem fstream functional map memory optional set span
-              sstream string string_view thread unordered_map unordered_set variant vector checkers/history/formatting.h)
+              sstream string string_view thread unordered_map unordered_set variant vector checkers/base/formatting.h)
   list(TRANSFORM headers REPLACE ".+" "<\\0>")
   file(CONFIGURE OUTPUT empty.cc CONTENT "")
   add_library(library_headers OBJECT EXCLUDE_FROM_ALL ${PROJECT_BINARY_DIR}/empty.cc)

@@ -2,7 +2,7 @@
 assay_module(harness_cli PLANTED FOLDERS cli DEPS harness results_index)
 # Whatever links the harness links the simulator, and with it the planted bugs.
 assay_module(harness PLANTED
-             FOLDERS . fill plan run trial suite suite/planning suite/executing suite/recording
+             FOLDERS . plan run run/fill trial suite suite/planning suite/executing suite/recording
                      suite/calibrate suite/certify suite/compare suite/experiment suite/shrink
              DEPS nemesis workloads results targets targets_backends_sim)
 assay_embed(harness harness/suite/experiment/experiments_data.h experiment_files suite/experiment/definitions/*.json)
@@ -28,12 +28,12 @@ set(mostly_waiting SlurmRun RedisRun SecuredEtcd ExecRun ZooKeeperRun SqlRun Etc
                    GroupedStores OwnWorkloads ProtocolClients ImageRun */FlawedStores */AgedStores AgedSuites */Mistakes */Endings */ShippedStores HostsRun LabCommand */NodeFaultRuns)
 list(JOIN mostly_waiting ".*:" mostly_waiting)
 assay_module(harness_e2e PLANTED SERIAL SECOND_LANE "${mostly_waiting}.*" FOLDERS e2e
-             DEPS harness_cli testing_paths TEST_NEEDS programs exec-rehearsal)
+             DEPS harness_cli testing_support TEST_NEEDS programs exec-rehearsal)
 assay_module(harness_e2e_system PLANTED SECOND_TIER SERIAL SECOND_LANE "${mostly_waiting}.*" FOLDERS e2e/system
              DEPS harness_e2e TEST_NEEDS programs exec-rehearsal)
 assay_module(harness_e2e_sim PLANTED ALONE FOLDERS e2e/sim DEPS harness_e2e TEST_NEEDS assay)
 # It defines the functions of targets/registry.cc, so its only target is the model store.
-assay_module(harness_oracle PLANTED FOLDERS oracle DEPS harness OPTIMIZED oracle/oracle_test.cc)
+assay_module(harness_oracle PLANTED FOLDERS testing/oracle DEPS harness testing_support OPTIMIZED testing/oracle/oracle_test.cc)
 
 assay_script_test(EveryLinkInTheManualResolves 120 ${CMAKE_CURRENT_SOURCE_DIR}/e2e/docs_test.py)
 assay_script_test(OutputsEqualTheGoldenFiles 300 ${CMAKE_CURRENT_SOURCE_DIR}/e2e/golden_test.py $<TARGET_FILE:assay>)

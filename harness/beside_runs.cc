@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "harness/plan/describe.h"
-#include "results/files.h"
+#include "results/files/files.h"
 #include "results/report/markup.h"
 #include "results/report/run_failures.h"
 

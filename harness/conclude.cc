@@ -7,12 +7,12 @@
 #include <fstream>
 
 #include "checkers/cluster/harness_failure.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
 #include "harness/print_report.h"
 #include "harness/render.h"
-#include "results/files.h"
+#include "results/files/files.h"
 #include "results/report/drawings.h"
 #include "results/report/run_failures.h"
 #include "targets/agent/files.h"

@@ -3,12 +3,12 @@
 
 #include <optional>
 
-#include "harness/checking.h"
+#include "checkers/foreign/checking.h"
 #include "harness/console.h"
 #include "harness/exit_code.h"
 #include "harness/plan/plan.h"
 #include "harness/run/live_run.h"
-#include "results/run_info.h"
+#include "results/files/run_info.h"
 
 namespace assay {
 

@@ -6,7 +6,7 @@
 #include <sstream>
 
 #include "targets/backends/process/ssh/shell_words.h"
-#include "results/text_map.h"
+#include "results/files/text_map.h"
 
 namespace assay {
 namespace {

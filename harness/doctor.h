@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/time.h"
-#include "checkers/history/value.h"
+#include "checkers/base/time.h"
+#include "checkers/base/value.h"
 #include "targets/api/node.h"
 
 namespace assay {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "targets/agent/process/child.h"
-#include "targets/agent/test_support.h"
+#include "targets/testing/test_support.h"
 
 namespace assay {
 namespace {

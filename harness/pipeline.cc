@@ -4,7 +4,7 @@
 #include <ctime>
 
 #include "harness/beside_runs.h"
-#include "harness/checking.h"
+#include "checkers/foreign/checking.h"
 #include "harness/conclude.h"
 #include "harness/plan/describe.h"
 #include "harness/run/host_errands.h"
@@ -13,8 +13,8 @@
 #include "harness/run_id.h"
 #include "harness/signal_exit.h"
 #include "harness/signal_flag.h"
-#include "results/files.h"
-#include "results/store.h"
+#include "results/files/files.h"
+#include "results/stored/store.h"
 #include "targets/api/secrets.h"
 #include "targets/backends/process/local/private_net.h"
 

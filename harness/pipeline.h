@@ -7,7 +7,7 @@
 #include "harness/console.h"
 #include "harness/exit_code.h"
 #include "harness/plan/plan.h"
-#include "results/known_failures.h"
+#include "results/files/known_failures.h"
 
 namespace assay {
 

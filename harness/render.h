@@ -11,7 +11,7 @@
 #include "results/report/markdown.h"
 #include "results/report/report.h"
 #include "results/report/text.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 
 namespace assay {
 

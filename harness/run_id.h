@@ -5,7 +5,7 @@
 #include <string>
 
 #include "harness/plan/describe.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 
 namespace assay {
 

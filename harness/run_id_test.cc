@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "results/temp_folder.h"
+#include "results/testing/temp_folder.h"
 
 namespace assay {
 namespace {

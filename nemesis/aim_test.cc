@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "nemesis/faults/partition.h"
-#include "nemesis/testing_cluster.h"
+#include "nemesis/testing/testing_cluster.h"
 
 namespace assay {
 namespace {

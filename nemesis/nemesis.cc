@@ -1,6 +1,6 @@
 #include "nemesis/nemesis.h"
 
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 
 namespace assay {
 

@@ -10,10 +10,10 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/error.h"
-#include "checkers/history/fault_traits.h"
-#include "checkers/history/rng.h"
-#include "checkers/history/settings_reader.h"
+#include "checkers/base/error.h"
+#include "checkers/claims/fault_traits.h"
+#include "checkers/base/rng.h"
+#include "checkers/base/settings_reader.h"
 #include "nemesis/fault_site.h"
 #include "targets/api/cluster.h"
 #include "workloads/gen/generator.h"

@@ -15,7 +15,7 @@
 #include "nemesis/faults/own.h"
 #include "nemesis/faults/partition.h"
 #include "nemesis/schedule/script.h"
-#include "nemesis/testing_cluster.h"
+#include "nemesis/testing/testing_cluster.h"
 #include "nemesis/victims.h"
 #include "workloads/gen/simulate.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "nemesis/registry.h"
 #include "workloads/gen/script_step.h"
 

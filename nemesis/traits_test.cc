@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/history.h"
 #include "nemesis/fault_site.h"
 #include "nemesis/faults/own.h"

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "targets/api/cluster.h"
 
 namespace assay {

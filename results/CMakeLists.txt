@@ -1,4 +1,4 @@
-assay_module(results FOLDERS . assessment report spec
+assay_module(results FOLDERS assessment files measure report spec stored
              DEPS checkers Boost::headers nlohmann_json::nlohmann_json)
 assay_embed(results results/report/history_browser.h report_scripts report/history_browser.js)
 

@@ -1,6 +1,6 @@
 #include <unistd.h>
 
-#include "checkers/history/unmatched_name.h"
+#include "checkers/base/unmatched_name.h"
 #include "targets/adapters/exec/exec_target.h"
 #include "targets/adapters/exec/program_connector.h"
 #include "targets/adapters/memory.h"

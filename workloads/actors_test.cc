@@ -7,7 +7,7 @@
 #include "checkers/history/api_call.h"
 #include "checkers/history/history_io.h"
 #include "workloads/gen/combinators.h"
-#include "workloads/simulated_map.h"
+#include "workloads/testing/simulated_map.h"
 #include "workloads/workload.h"
 
 namespace assay::offered_load {

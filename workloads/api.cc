@@ -9,8 +9,8 @@
 #include <sstream>
 
 #include "checkers/api/calls.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/settings_reader.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/settings_reader.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
 #include "workloads/api_call_maker.h"

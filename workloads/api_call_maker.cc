@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "checkers/api/calls.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 
 namespace assay {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "checkers/api/reference_model.h"
 #include "checkers/history/api_call.h"
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 
 namespace assay {
 

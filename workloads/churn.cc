@@ -9,8 +9,8 @@
 #include <deque>
 #include <unordered_set>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/settings_reader.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/settings_reader.h"
 #include "checkers/history/vocabulary.h"
 #include "workloads/keyed_run.h"
 #include "workloads/registry.h"

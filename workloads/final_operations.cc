@@ -5,7 +5,7 @@
 #include <map>
 
 #include "checkers/cluster/demand.h"
-#include "checkers/history/cluster_view.h"
+#include "checkers/timeline/cluster_view.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/intents.h"
 

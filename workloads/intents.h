@@ -10,8 +10,8 @@
 #include <memory>
 #include <string>
 
-#include "checkers/history/rng.h"
-#include "checkers/history/settings_reader.h"
+#include "checkers/base/rng.h"
+#include "checkers/base/settings_reader.h"
 #include "checkers/history/vocabulary.h"
 #include "workloads/actors.h"
 

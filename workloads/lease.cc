@@ -5,8 +5,8 @@
 #include <memory>
 
 #include "checkers/history/api_call.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/settings_reader.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/settings_reader.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/keyed_run.h"
 #include "workloads/registry.h"

@@ -11,7 +11,7 @@
 // What guards the object ("effects"): plain: nothing, the lock is trusted. fenced: a transaction that
 // also compares the lock's revision with that of the acquisition. guarded: the object's own revision,
 // whoever holds the lock.
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "workloads/intent_workload.h"
 #include "workloads/registry.h"
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "checkers/cluster/demand.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "workloads/actors.h"
 #include "workloads/gen/combinators.h"

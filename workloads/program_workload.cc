@@ -1,7 +1,7 @@
 // Operations that a user's program draws.
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/program/workload_program.h"
 #include "workloads/intents.h"
 #include "workloads/own_workload.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "workloads/actors.h"
 #include "workloads/gen/combinators.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <bit>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "workloads/final_operations.h"
 #include "workloads/gen/combinators.h"
 

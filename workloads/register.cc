@@ -4,7 +4,7 @@
 // Source: jepsen.tests.linearizable-register.
 #include <array>
 
-#include "checkers/history/settings_reader.h"
+#include "checkers/base/settings_reader.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/keyed_run.h"
 #include "workloads/record_mix.h"

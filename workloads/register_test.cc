@@ -4,7 +4,7 @@
 #include <set>
 #include <string>
 
-#include "workloads/simulated_map.h"
+#include "workloads/testing/simulated_map.h"
 #include "workloads/workload.h"
 
 namespace assay {

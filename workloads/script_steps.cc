@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "checkers/history/time.h"
+#include "checkers/base/time.h"
 #include "checkers/history/vocabulary.h"
 #include "workloads/gen/script_step.h"
 

@@ -24,9 +24,9 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "checkers/history/op.h"
-#include "checkers/history/time.h"
+#include "checkers/base/time.h"
 
 namespace assay {
 

@@ -9,7 +9,7 @@
 #include "checkers/checker.h"
 #include "checkers/history/history_io.h"
 #include "workloads/gen/combinators.h"
-#include "workloads/simulated_map.h"
+#include "workloads/testing/simulated_map.h"
 #include "workloads/workload.h"
 
 namespace assay {

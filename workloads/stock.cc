@@ -1,5 +1,5 @@
 // Jepsen's stock workloads, with calls that a client implements in its store's own way.
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "workloads/own_workload.h"
 
 namespace assay {

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <deque>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/settings_reader.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/settings_reader.h"
 #include "checkers/history/txn_steps.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/intents.h"

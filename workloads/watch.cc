@@ -22,7 +22,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/settings_reader.h"
+#include "checkers/base/settings_reader.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
 #include "workloads/gen/combinators.h"

@@ -10,10 +10,10 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "checkers/history/message_calls.h"
-#include "checkers/history/rng.h"
-#include "checkers/history/setting_info.h"
+#include "checkers/base/rng.h"
+#include "checkers/base/setting_info.h"
 #include "workloads/gen/generator.h"
 
 namespace assay {

@@ -14,7 +14,7 @@
 #include "checkers/history/history_io.h"
 #include "workloads/churn.h"
 #include "workloads/gen/combinators.h"
-#include "workloads/simulated_map.h"
+#include "workloads/testing/simulated_map.h"
 
 namespace assay {
 namespace {

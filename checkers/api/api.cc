@@ -9,7 +9,7 @@
 #include "checkers/api/replay.h"
 #include "checkers/facts.h"
 #include "checkers/findings.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "checkers/cluster/demand.h"
-#include "checkers/history/claimed.h"
-#include "checkers/history/formatting.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/serving_node.h"
 
@@ -83,7 +83,7 @@ void drop_revisions(ApiAnswer& answer) {
 }
 
 Result<Calls> calls_of(const History& history) {
-  Calls all{.features = claimed_api_features(history.header()),
+  Calls all{.features = usable_api_features(api_features_in(claimed::api.json(history.header().raw))),
             .no_op_keeps_token = claimed::no_op_keeps_token(history.header().raw)};
   for (size_t id = 0; id < history.size(); ++id) {
     const Operation op = history[id];

@@ -12,7 +12,7 @@
 #include "checkers/api/calls.h"
 #include "checkers/disturbances.h"
 #include "checkers/findings.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"

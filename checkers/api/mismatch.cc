@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 
 namespace assay::api {
 namespace {

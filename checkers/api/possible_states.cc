@@ -4,7 +4,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/words.h"
 
 namespace assay::api {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "checkers/api/possible_states.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 
 namespace assay::api {
 namespace {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/message_calls.h"
-#include "checkers/history/routing.h"
-#include "checkers/history/topology.h"
+#include "checkers/claims/routing.h"
+#include "checkers/claims/topology.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay {

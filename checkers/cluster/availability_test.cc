@@ -2,9 +2,9 @@
 #include <gtest/gtest.h>
 
 #include "checkers/cluster/incidents.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/registry.h"
 #include "checkers/testing/run_script.h"
 #include "checkers/testing/testing_paths.h"

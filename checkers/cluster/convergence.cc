@@ -17,10 +17,10 @@
 #include "checkers/cluster/shortfall.h"
 #include "checkers/final_reads.h"
 #include "checkers/findings.h"
-#include "checkers/history/claimed.h"
-#include "checkers/history/formatting.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/rules.h"
-#include "checkers/history/topology.h"
+#include "checkers/claims/topology.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/serving_node.h"
@@ -84,7 +84,7 @@ class Convergence : public Checker {
   Verdict check(const History& history, const Budget& budget) const override {
     Verdict verdict{.name = "convergence"};
     const bool latest = claimed::linearizable_reads(history.header());
-    const bool by_revision = shares_revisions(history.header());
+    const bool by_revision = !claimed::own_revisions(history.header().raw);
     const KeyEvents events(history);
     const FinalReads finals(history, events);
     Findings findings(history, verdict);

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/facts.h"
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/testing/run_script.h"

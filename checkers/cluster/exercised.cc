@@ -6,7 +6,7 @@
 #include "checkers/cluster/requests.h"
 #include "checkers/history/audit_write.h"
 #include "checkers/history/episode_lines.h"
-#include "checkers/history/owed.h"
+#include "checkers/timeline/owed.h"
 
 namespace assay {
 namespace {

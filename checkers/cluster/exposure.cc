@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "checkers/facts.h"
-#include "checkers/history/claimed.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/history/op_classes.h"
-#include "checkers/history/routing.h"
-#include "checkers/history/topology.h"
+#include "checkers/claims/routing.h"
+#include "checkers/claims/topology.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"

@@ -5,7 +5,7 @@
 
 #include "checkers/cluster/soak.h"
 #include "checkers/history/fill_records.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/rules.h"
 #include "checkers/words.h"
 

@@ -1,8 +1,8 @@
 // The checkers of clusters, on stores with groups.
 #include <gmock/gmock.h>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/test_history.h"
+#include "checkers/base/formatting.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/registry.h"
 #include "checkers/testing/run_script.h"
 

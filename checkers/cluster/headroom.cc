@@ -4,7 +4,7 @@
 #include <set>
 
 #include "checkers/cluster/recovery_time.h"
-#include "checkers/history/claimed.h"
+#include "checkers/claims/claimed.h"
 
 namespace assay {
 

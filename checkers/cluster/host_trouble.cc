@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay {

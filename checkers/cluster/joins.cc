@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "checkers/cluster/recovery_time.h"
-#include "checkers/history/fault_traits.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/owed.h"
+#include "checkers/claims/fault_traits.h"
+#include "checkers/base/formatting.h"
+#include "checkers/timeline/owed.h"
 
 namespace assay {
 

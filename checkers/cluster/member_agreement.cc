@@ -18,7 +18,7 @@
 #include "checkers/fact_table.h"
 #include "checkers/facts.h"
 #include "checkers/history/rules.h"
-#include "checkers/history/topology.h"
+#include "checkers/claims/topology.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"

@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/registry.h"
 
 namespace assay {

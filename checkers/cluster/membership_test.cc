@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/registry.h"
 #include "checkers/testing/run_script.h"
 #include "checkers/testing/testing_verdicts.h"

@@ -30,10 +30,10 @@
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/cluster/no_op_writes.h"
 #include "checkers/history/api_call.h"
-#include "checkers/history/claimed.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/history/message_calls.h"
-#include "checkers/history/owed.h"
-#include "checkers/history/routing.h"
+#include "checkers/timeline/owed.h"
+#include "checkers/claims/routing.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
@@ -187,7 +187,7 @@ class MinoritySilence : public Checker {
       }
     }
     const bool reads_latest = claimed::linearizable_reads(history.header());
-    const bool reads_ask = claims_quorum_reads(history.header());
+    const bool reads_ask = claimed::quorum_reads(history.header().raw);
     bool write_prevented = false;  // a client that reads before it writes got no further
     const Routing routing(history.header());
     NoOpWrites no_ops(history);

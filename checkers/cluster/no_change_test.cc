@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "checkers/checker.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/test_history.h"
+#include "checkers/base/formatting.h"
+#include "checkers/testing/test_history.h"
 
 namespace assay::no_change_test {
 namespace {

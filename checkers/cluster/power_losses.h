@@ -1,4 +1,4 @@
-// The power losses that a history records (checkers/history/disk_loss.h), and their summary in a
+// The power losses that a history records (checkers/claims/disk_loss.h), and their summary in a
 // verdict.
 #pragma once
 

@@ -8,7 +8,7 @@
 #include "checkers/cluster/audit.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/shortfall.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/rules.h"
 #include "checkers/registry.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/cluster/demand.h"
-#include "checkers/history/routing.h"
+#include "checkers/claims/routing.h"
 
 namespace assay {
 namespace {

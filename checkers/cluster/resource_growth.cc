@@ -6,7 +6,7 @@
 
 #include "checkers/cluster/latency.h"
 #include "checkers/cluster/soak.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay {

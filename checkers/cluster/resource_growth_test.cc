@@ -5,8 +5,8 @@
 
 #include <functional>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/test_history.h"
+#include "checkers/base/formatting.h"
+#include "checkers/testing/test_history.h"
 
 namespace assay {
 namespace {

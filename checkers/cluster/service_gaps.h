@@ -7,7 +7,7 @@
 
 #include "checkers/cluster/demand.h"
 #include "checkers/cluster/requests.h"
-#include "checkers/history/owed.h"
+#include "checkers/timeline/owed.h"
 
 namespace assay {
 

@@ -9,8 +9,8 @@
 #include "checkers/cluster/requests.h"
 #include "checkers/cluster/stuck_client.h"
 #include "checkers/facts.h"
-#include "checkers/history/fault_traits.h"
-#include "checkers/history/formatting.h"
+#include "checkers/claims/fault_traits.h"
+#include "checkers/base/formatting.h"
 
 namespace assay {
 namespace {

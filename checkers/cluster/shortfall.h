@@ -6,7 +6,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/cluster/headroom.h"
-#include "checkers/history/owed.h"
+#include "checkers/timeline/owed.h"
 
 namespace assay {
 

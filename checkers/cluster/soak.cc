@@ -4,8 +4,8 @@
 
 #include "checkers/fact_table.h"
 #include "checkers/facts.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_fields.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_fields.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"

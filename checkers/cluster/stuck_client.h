@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "checkers/history/history.h"
-#include "checkers/history/json_fields.h"
+#include "checkers/base/json_fields.h"
 
 namespace assay {
 

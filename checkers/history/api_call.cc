@@ -4,7 +4,6 @@
 #include <span>
 #include <utility>
 
-#include "checkers/history/claimed.h"
 
 namespace assay {
 namespace {
@@ -204,10 +203,6 @@ ApiFeatures api_features_in(const Value& names) {
     if (const auto feature = name.is_string() ? parse_api_feature(name.as_text()) : std::nullopt)
       features.insert(*feature);
   return features;
-}
-
-ApiFeatures claimed_api_features(const HistoryHeader& header) {
-  return usable_api_features(api_features_in(claimed::api.json(header.raw)));
 }
 
 std::string text_of_bytes(std::string_view bytes) {

@@ -65,7 +65,6 @@ std::optional<ApiFeature> parse_api_feature(std::string_view name);
 ApiFeatures usable_api_features(ApiFeatures features);
 Value to_value(const ApiFeatures& features);
 ApiFeatures api_features_in(const Value& names);  // ignores unknown names
-ApiFeatures claimed_api_features(const HistoryHeader& header);
 
 std::string text_of_bytes(std::string_view bytes);
 std::string bytes_of_text(std::string_view text);

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "checkers/history/value.h"
+#include "checkers/base/value.h"
 
 namespace assay {
 

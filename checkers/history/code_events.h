@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "checkers/history/time.h"
+#include "checkers/base/time.h"
 
 namespace assay {
 

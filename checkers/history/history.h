@@ -15,14 +15,14 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "checkers/history/op.h"
-#include "checkers/history/place.h"
+#include "checkers/base/place.h"
 
 namespace assay {
 
 class History;
-struct ReadingNotes;  // checkers/history/reading_notes.h
+struct ReadingNotes;  // checkers/formats/reading_notes.h
 struct PolledRecord;  // checkers/history/message_calls.h
 struct TxnSteps;  // checkers/history/txn_steps.h
 

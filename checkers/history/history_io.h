@@ -28,7 +28,7 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "checkers/history/history.h"
 
 namespace assay {

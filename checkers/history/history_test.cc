@@ -8,8 +8,8 @@
 
 #include "checkers/history/history_io.h"
 #include "checkers/history/message_calls.h"
-#include "checkers/history/rng.h"
-#include "checkers/history/test_history.h"
+#include "checkers/base/rng.h"
+#include "checkers/testing/test_history.h"
 
 namespace assay {
 namespace {

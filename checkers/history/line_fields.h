@@ -4,7 +4,7 @@
 
 #include "checkers/history/action_calls.h"
 #include "checkers/history/fill_records.h"
-#include "checkers/history/json_fields.h"
+#include "checkers/base/json_fields.h"
 #include "checkers/history/stalls.h"
 
 namespace assay {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "checkers/history/op.h"
 
 namespace assay {

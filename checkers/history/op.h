@@ -8,9 +8,9 @@
 #include <optional>
 #include <string>
 
-#include "checkers/history/symbol.h"
-#include "checkers/history/time.h"
-#include "checkers/history/value.h"
+#include "checkers/base/symbol.h"
+#include "checkers/base/time.h"
+#include "checkers/base/value.h"
 
 namespace assay {
 

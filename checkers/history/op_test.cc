@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 
 namespace assay {
 namespace {

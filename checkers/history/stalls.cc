@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/line_fields.h"
 
 namespace assay {

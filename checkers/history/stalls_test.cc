@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "checkers/history/owed.h"
-#include "checkers/history/test_history.h"
+#include "checkers/timeline/owed.h"
+#include "checkers/testing/test_history.h"
 
 namespace assay {
 namespace {

@@ -1,4 +1,4 @@
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 
 #include <gtest/gtest.h>
 

@@ -8,7 +8,7 @@
 #include <unordered_map>
 #include <unordered_set>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 
 namespace assay {
 namespace {

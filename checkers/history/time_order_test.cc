@@ -6,9 +6,9 @@
 #include <numeric>
 #include <random>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 
 namespace assay {
 namespace {

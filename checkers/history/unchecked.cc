@@ -1,6 +1,6 @@
 #include "checkers/history/unchecked.h"
 
-#include "checkers/history/json_fields.h"
+#include "checkers/base/json_fields.h"
 
 namespace assay {
 namespace {

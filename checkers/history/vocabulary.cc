@@ -3,8 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "checkers/history/claimed.h"
-#include "checkers/history/symbols_in.h"
+#include "checkers/base/symbols_in.h"
 #include "checkers/history/unfinished.h"
 
 namespace assay {
@@ -125,18 +124,6 @@ Timing timing_of(const HistoryHeader& header) {
           .lead_in = time("lead_in"),
           .load = time("load"),
           .recovery = time("recovery")};
-}
-
-bool shares_revisions(const HistoryHeader& header) {
-  return !claimed::own_revisions(header.raw);
-}
-
-std::string_view read_claim(const HistoryHeader& header) {
-  return choice_name(claimed::read(header.raw));
-}
-
-bool claims_quorum_reads(const HistoryHeader& header) {
-  return claimed::quorum_reads(header.raw);
 }
 
 int64_t threshold_of(const HistoryHeader& header, std::string_view name, int64_t fallback) {

@@ -3,7 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/history/test_history.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/testing/test_history.h"
 
 namespace assay {
 namespace {
@@ -167,9 +168,9 @@ TEST(Observations, OfPhasesOfClientsStandOnTheInvocation) {
 
 TEST(Header, ClaimsLinearizableReadsUnlessItSaysOtherwise) {
   for (const char* header : {"", "{}", R"({"claims":{}})", R"({"claims":{"durable":"none"}})"}) {
-    EXPECT_EQ(read_claim(history_of("", header).header()), "linearizable") << header;
+    EXPECT_EQ(claimed::read_level_name(history_of("", header).header()), "linearizable") << header;
   }
-  EXPECT_EQ(read_claim(history_of("", R"({"claims":{"read":"stale"}})").header()), "stale");
+  EXPECT_EQ(claimed::read_level_name(history_of("", R"({"claims":{"read":"stale"}})").header()), "stale");
 }
 
 TEST(Header, GivesTimingAndThresholds) {

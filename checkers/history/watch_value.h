@@ -24,8 +24,8 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/time.h"
-#include "checkers/history/value.h"
+#include "checkers/base/time.h"
+#include "checkers/base/value.h"
 
 namespace assay {
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <map>
 
-#include "checkers/history/claimed.h"
-#include "checkers/history/consistency_model.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/independent_keys.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/claims/consistency_model.h"
+#include "checkers/base/formatting.h"
+#include "checkers/formats/independent_keys.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/invariants/stock_claims.h"

@@ -5,8 +5,8 @@
 #include <map>
 #include <unordered_set>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/independent_keys.h"
+#include "checkers/base/formatting.h"
+#include "checkers/formats/independent_keys.h"
 #include "checkers/invariants/bank_balances.h"
 #include "checkers/invariants/invariant_model.h"
 

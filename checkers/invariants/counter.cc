@@ -3,7 +3,7 @@
 // negative adds.
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/invariants/stock_claims.h"
 #include "checkers/registry.h"

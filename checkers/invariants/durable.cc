@@ -23,7 +23,7 @@
 #include "checkers/findings.h"
 #include "checkers/final_reads.h"
 #include "checkers/history/audit_write.h"
-#include "checkers/history/claimed.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"

@@ -1,5 +1,5 @@
 // echo: Maelstrom's first workload. Its client records the whole body of a reply.
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/registry.h"
 

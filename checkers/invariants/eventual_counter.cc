@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/rules.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/invariants/stock_claims.h"

@@ -10,7 +10,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "checkers/history/time.h"
+#include "checkers/base/time.h"
 
 namespace assay {
 

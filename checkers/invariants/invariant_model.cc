@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/check_model.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/unfinished.h"
 #include "checkers/messaging/log_events.h"
 #include "checkers/words.h"

@@ -26,9 +26,9 @@
 
 #include "checkers/anomalies.h"
 #include "checkers/findings.h"
-#include "checkers/history/backoff.h"
-#include "checkers/history/claimed.h"
-#include "checkers/history/owed.h"
+#include "checkers/timeline/backoff.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/timeline/owed.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"

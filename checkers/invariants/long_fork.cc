@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/registry.h"

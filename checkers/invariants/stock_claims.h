@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "checkers/history/claim_types.h"
+#include "checkers/claims/claim_types.h"
 #include "checkers/invariants/invariant_model.h"
 
 namespace assay {

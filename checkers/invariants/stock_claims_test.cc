@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/testing/run_script.h"
 #include "checkers/testing/testing_verdicts.h"
 

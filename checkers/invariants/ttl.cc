@@ -4,8 +4,8 @@
 // it look shorter than it was. A store may begin it anew after any fault or election.
 #include "checkers/anomalies.h"
 #include "checkers/disturbances.h"
-#include "checkers/history/claimed.h"
-#include "checkers/history/formatting.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/base/formatting.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"

@@ -1,5 +1,5 @@
 // unique-ids: no two successful `generate` operations return the same value.
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/linearizable/value_numbers.h"
 #include "checkers/registry.h"

@@ -6,7 +6,7 @@
 #include <unordered_map>
 
 #include "checkers/facts.h"
-#include "checkers/history/routing.h"
+#include "checkers/claims/routing.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/key_events.h"
 #include "checkers/words.h"

@@ -7,7 +7,7 @@
 #include "checkers/check_model.h"
 #include "checkers/facts.h"
 #include "checkers/findings.h"
-#include "checkers/history/claimed.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/linearizable/explain/conviction.h"
 #include "checkers/linearizable/explain/self_check.h"
@@ -230,7 +230,7 @@ Verdict check_linearizable(const History& history, const Budget& budget,
   if (!invalid.empty() && !budget.explains) return without_witness(verdict);
   count_parts(history, keys.groups, keys.results, verdict);
   add_conventions(history, *model, verdict);
-  const std::string_view claim = read_claim(history.header());
+  const std::string_view claim = claimed::read_level_name(history.header());
   const UnclaimedReads reads = unclaimed_reads(keys);
   if (claim != "linearizable") add_claims(claim, reads, verdict);
 

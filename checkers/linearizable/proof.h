@@ -1,5 +1,5 @@
 // Proof: the legal order behind each valid part of a history, for those who do not want to take our
-// word for it. checkers/verify_proof.py verifies its file form (results/proof_file.h) against the
+// word for it. checkers/verify_proof.py verifies its file form (results/files/proof_file.h) against the
 // history.
 #pragma once
 

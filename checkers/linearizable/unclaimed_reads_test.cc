@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "checkers/facts.h"
-#include "checkers/history/rng.h"
-#include "checkers/history/test_history.h"
+#include "checkers/base/rng.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/linearizable/linearizable.h"
 #include "checkers/registry.h"
 

@@ -8,7 +8,7 @@
 #include "checkers/checker.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/message_calls.h"
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 
 namespace assay::messaging {
 namespace {

@@ -5,8 +5,8 @@
 #include <unordered_map>
 #include <unordered_set>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/independent_keys.h"
+#include "checkers/base/formatting.h"
+#include "checkers/formats/independent_keys.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 

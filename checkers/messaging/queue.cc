@@ -11,7 +11,7 @@
 #include <algorithm>
 
 #include "checkers/check_model.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/unfinished.h"
 #include "checkers/history/vocabulary.h"

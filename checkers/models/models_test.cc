@@ -5,7 +5,7 @@
 #include "checkers/check_model.h"
 #include "checkers/facts.h"
 #include "checkers/history/history_io.h"
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/linearizable/generic/general_problem.h"
 #include "checkers/testing/testing_toys.h"
 #include "checkers/models/registry.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <span>
 
-#include "checkers/history/equal_span.h"
+#include "checkers/base/equal_span.h"
 #include "checkers/models/registry.h"
 
 namespace assay {

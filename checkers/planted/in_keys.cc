@@ -1,7 +1,7 @@
 // Plants errors in reads, lists and transactions on keys.
 #include <algorithm>
 
-#include "checkers/history/consistency_model.h"
+#include "checkers/claims/consistency_model.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/planted/planter.h"
 

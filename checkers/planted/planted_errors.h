@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "checkers/history/history.h"
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "checkers/planted/planted_kind.h"
 
 namespace assay {

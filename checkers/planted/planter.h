@@ -1,7 +1,7 @@
 // What the parts of plant_errors() share.
 #pragma once
 
-#include "checkers/history/claimed.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/planted/planted_errors.h"
 
 namespace assay::planted {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/claimed.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/linearizable/generic/part_verdicts.h"
 #include "checkers/linearizable/part_summary.h"
 #include "checkers/program/program_witness.h"

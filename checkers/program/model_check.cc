@@ -9,8 +9,8 @@
 
 #include "checkers/fact_table.h"
 #include "checkers/findings.h"
-#include "checkers/history/claimed.h"
-#include "checkers/history/formatting.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/base/formatting.h"
 #include "checkers/linearizable/generic/part_verdicts.h"
 #include "checkers/linearizable/parallel.h"
 #include "checkers/linearizable/part_summary.h"

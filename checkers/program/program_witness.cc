@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/unused_members.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/unused_members.h"
 #include "checkers/linearizable/generic/part_verdicts.h"
 
 namespace assay::own_workload {

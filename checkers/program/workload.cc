@@ -4,7 +4,7 @@
 
 #include "checkers/check_model.h"
 #include "checkers/findings.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/program/alterations.h"

@@ -1,6 +1,6 @@
 #include "checkers/program/workload_program.h"
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 
 namespace assay {
 

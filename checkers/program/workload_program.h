@@ -10,8 +10,8 @@
 #include <string>
 #include <string_view>
 
-#include "checkers/history/error.h"
-#include "checkers/history/value.h"
+#include "checkers/base/error.h"
+#include "checkers/base/value.h"
 
 namespace assay {
 

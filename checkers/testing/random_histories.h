@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "checkers/linearizable/register/key_history.h"
 
 namespace assay::linearizable {

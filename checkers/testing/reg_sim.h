@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "checkers/testing/random_histories.h"
 
 namespace assay::linearizable {

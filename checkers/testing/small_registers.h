@@ -3,9 +3,9 @@
 
 #include <map>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/rng.h"
-#include "checkers/history/test_history.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/rng.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/testing/oracles.h"
 
 namespace assay::small_registers {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "checkers/history/history.h"
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 
 namespace assay::linearizable {
 

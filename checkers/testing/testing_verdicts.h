@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "checkers/checker.h"
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 
 namespace assay::testing_verdicts {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <numeric>
 
-#include "checkers/history/equal_span.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/equal_span.h"
+#include "checkers/base/formatting.h"
 
 namespace assay::txn {
 namespace {

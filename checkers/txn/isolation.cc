@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/claimed.h"
+#include "checkers/claims/claimed.h"
 
 namespace assay {
 

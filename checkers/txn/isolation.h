@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/consistency_model.h"
+#include "checkers/claims/consistency_model.h"
 #include "checkers/history/history.h"
 
 namespace assay {

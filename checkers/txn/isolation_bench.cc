@@ -3,7 +3,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/history/history_io.h"
-#include "checkers/txn/testing_histories.h"
+#include "checkers/testing/txn_histories.h"
 
 namespace assay::txn {
 namespace {

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "checkers/findings.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/registry.h"
 #include "checkers/txn/analysis.h"
 #include "checkers/txn/atomic_reads.h"

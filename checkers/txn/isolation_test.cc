@@ -3,9 +3,9 @@
 
 #include "checkers/checker.h"
 #include "checkers/facts.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
-#include "checkers/txn/testing_histories.h"
+#include "checkers/testing/txn_histories.h"
 
 namespace assay::txn {
 namespace {

@@ -2,7 +2,7 @@
 // prefix of it. Committed appends that it lacks come later, in unknown order.
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/txn/evidence.h"
 
 namespace assay::txn {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/txn/analysis.h"
-#include "checkers/txn/testing_histories.h"
+#include "checkers/testing/txn_histories.h"
 
 namespace assay::txn {
 namespace {

@@ -2,7 +2,7 @@
 // transaction read precedes the one it writes. The rest is left to the search.
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/txn/evidence.h"
 
 namespace assay::txn {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 
 namespace assay::txn {
 namespace {

@@ -3,9 +3,9 @@
 
 #include <gmock/gmock.h>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/registry.h"
 #include "checkers/testing/versioned_oracle.h"
 

@@ -23,9 +23,9 @@
 
 #include "checkers/anomalies.h"
 #include "checkers/findings.h"
-#include "checkers/history/claimed.h"
-#include "checkers/history/fault_traits.h"
-#include "checkers/history/routing.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/claims/fault_traits.h"
+#include "checkers/claims/routing.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/kept_tokens.h"
 #include "checkers/registry.h"

@@ -7,8 +7,8 @@
 #include <map>
 
 #include "checkers/findings.h"
-#include "checkers/history/claimed.h"
-#include "checkers/history/formatting.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/versions/sequential_search.h"

@@ -11,7 +11,7 @@
 #include <set>
 #include <tuple>
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 
 namespace assay::sequential {
 namespace {

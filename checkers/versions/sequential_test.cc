@@ -4,9 +4,9 @@
 #include <map>
 
 #include "checkers/facts.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/rng.h"
-#include "checkers/history/test_history.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/rng.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 

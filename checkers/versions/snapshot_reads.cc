@@ -19,8 +19,8 @@
 #include <unordered_map>
 
 #include "checkers/findings.h"
-#include "checkers/history/claimed.h"
-#include "checkers/history/routing.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/claims/routing.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -52,7 +52,7 @@ class Key {
   std::optional<Finding> judge() {
     for (const KeyEvent& event : track_.events) {
       if (!labelled(event)) continue;
-      if (shares_revisions(history_.header()))
+      if (!claimed::own_revisions(history_.header().raw))
         if (auto found = state(event)) return found;
       if (auto found = monotone(event)) return found;
     }
@@ -130,7 +130,7 @@ class Key {
   std::optional<Finding> monotone(const KeyEvent& read) {
     const auto found = number_of(read.revision);
     if (!found || *found == 0) return std::nullopt;
-    if (!shares_revisions(history_.header())) ++judged_;
+    if (claimed::own_revisions(history_.header().raw)) ++judged_;
     const Operation op = history_[read.id];
     if (routing_.hides_replica(op)) return std::nullopt;
     const Value session = op.invoke_extra()["session"];
@@ -209,7 +209,7 @@ class SnapshotReads : public Checker {
     Verdict verdict{.name = "snapshot-reads"};
     Findings findings(history, verdict);
     int64_t judged = 0;
-    const bool shared = shares_revisions(history.header());
+    const bool shared = !claimed::own_revisions(history.header().raw);
     const bool comparable = !shared || one_scale(history);
     const KeyEvents events(history, Absence::kRead);
     if (comparable) {

@@ -9,7 +9,7 @@
 #include <set>
 #include <string>
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
 #include "checkers/registry.h"

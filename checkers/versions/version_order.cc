@@ -28,8 +28,8 @@
 
 #include "checkers/anomalies.h"
 #include "checkers/findings.h"
-#include "checkers/history/claimed.h"
-#include "checkers/history/formatting.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/history/rng.h"
-#include "checkers/history/test_history.h"
+#include "checkers/base/rng.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/registry.h"
 
 namespace assay {

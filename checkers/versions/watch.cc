@@ -26,7 +26,7 @@
 #include <utility>
 
 #include "checkers/facts.h"
-#include "checkers/history/claimed.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/key_events.h"
 #include "checkers/registry.h"

@@ -9,7 +9,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/history/history_io.h"
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/history/watch_value.h"
 
 namespace assay {

@@ -4,8 +4,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "checkers/history/claimed.h"
-#include "checkers/history/formatting.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay::revisions {
@@ -101,7 +101,7 @@ ExtraToken explain_extra_token(const History& history, const KeyTrack& track,
 
 bool tokens_identify_writes(const History& history) {
   return claimed::guarded_write.stated(history.header().raw) == true &&
-         shares_revisions(history.header()) && !changes_in_other_words(history);
+         !claimed::own_revisions(history.header().raw) && !changes_in_other_words(history);
 }
 
 // A write can explain any read that returns after its invocation, so matching both in order is

@@ -1,4 +1,4 @@
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/cli/command_info.h"
 #include "harness/cli/glossary.h"
 #include "harness/suite/planning/profile.h"

@@ -2,11 +2,11 @@
 #include <filesystem>
 #include <random>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/suite/calibrate/calibrate.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/executing/on_slurm.h"
-#include "harness/checking.h"
+#include "checkers/foreign/checking.h"
 #include "harness/cli/verbs.h"
 #include "harness/plan/describe.h"
 #include "harness/plan/piped_program.h"

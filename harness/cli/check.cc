@@ -4,12 +4,12 @@
 #include <memory>
 #include <optional>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
-#include "checkers/history/output_file.h"
+#include "checkers/base/output_file.h"
 #include "checkers/history/unfinished.h"
 #include "checkers/txn/isolation.h"
-#include "harness/checking.h"
+#include "checkers/foreign/checking.h"
 #include "harness/cli/check_store.h"
 #include "harness/cli/jepsen_folder.h"
 #include "harness/cli/stored_run.h"
@@ -21,8 +21,8 @@
 #include "harness/render.h"
 #include "harness/signal_exit.h"
 #include "harness/signal_flag.h"
-#include "results/files.h"
-#include "results/proof_file.h"
+#include "results/files/files.h"
+#include "results/files/proof_file.h"
 #include "results/report/html.h"
 #include "results/report/markup.h"
 #include "targets/backends/process/ssh/shell_words.h"

@@ -9,8 +9,8 @@
 #include <mutex>
 #include <thread>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "checkers/linearizable/parallel.h"
 #include "harness/cli/jepsen_folder.h"
 #include "harness/cli/watchdog.h"

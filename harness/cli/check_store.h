@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/checking.h"
+#include "checkers/foreign/checking.h"
 #include "harness/cli/verbs.h"
 
 namespace assay {

@@ -3,9 +3,9 @@
 #include <CLI/CLI.hpp>
 #include <cstdio>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
-#include "checkers/history/unmatched_name.h"
+#include "checkers/base/unmatched_name.h"
 #include "harness/cli/command_info.h"
 #include "harness/cli/describe_command.h"
 #include "harness/cli/help.h"
@@ -16,7 +16,7 @@
 #include "harness/cli/shrink.h"
 #include "harness/cli/spec_flags.h"
 #include "harness/cli/verbs.h"
-#include "results/files.h"
+#include "results/files/files.h"
 #include "results/report/markup.h"
 #include "results/spec/run_options.h"
 #include "targets/api/secrets.h"

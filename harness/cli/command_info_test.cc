@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <sstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/build_commit.h"
 #include "harness/cli/cli.h"
 #include "harness/cli/help.h"

@@ -2,10 +2,10 @@
 
 #include <random>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/cli/verbs.h"
 #include "harness/plan/describe.h"
-#include "results/requirement.h"
+#include "results/measure/requirement.h"
 
 namespace assay {
 

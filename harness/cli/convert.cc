@@ -3,16 +3,16 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/formats/history_export.h"
-#include "checkers/history/formats/record_mapping.h"
+#include "checkers/formats/history_export.h"
+#include "checkers/formats/record_mapping.h"
 #include "checkers/history/history_io.h"
-#include "harness/checking.h"
+#include "checkers/foreign/checking.h"
 #include "harness/cli/verbs.h"
 #include "harness/signal_exit.h"
-#include "results/files.h"
+#include "results/files/files.h"
 #include "results/report/file_words.h"
 #include "results/report/markup.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 
 namespace assay {
 namespace {

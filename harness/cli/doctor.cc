@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "checkers/history/json_text.h"
+#include "checkers/base/json_text.h"
 #include "harness/cli/verbs.h"
 #include "harness/plan/describe.h"
 #include "harness/run/examine.h"

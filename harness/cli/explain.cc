@@ -5,9 +5,9 @@
 #include <cstdio>
 #include <set>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/json_text.h"
 #include "checkers/models/registry.h"
 #include "harness/cli/glossary.h"
 #include "harness/cli/help.h"
@@ -19,11 +19,11 @@
 #include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/failures.h"
 #include "results/assessment/obligations.h"
-#include "results/json_lists.h"
+#include "results/files/json_lists.h"
 #include "results/report/crashes.h"
 #include "results/report/markup.h"
 #include "results/report/witness_context.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 #include "targets/adapters/exec/description_schema.h"
 #include "targets/api/target.h"
 #include "workloads/workload.h"

@@ -5,7 +5,7 @@
 #include <sstream>
 #include <utility>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "results/spec/run_options.h"
 
 namespace assay {

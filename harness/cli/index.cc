@@ -1,6 +1,6 @@
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/cli/verbs.h"
-#include "results/files.h"
+#include "results/files/files.h"
 #include "results/index/page.h"
 
 namespace assay {

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/cli/verbs.h"
 #include "nemesis/nemesis.h"
 #include "targets/adapters/exec/placeholders.h"

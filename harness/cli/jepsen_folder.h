@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/formats/jepsen_run.h"
-#include "harness/checking.h"
+#include "checkers/formats/jepsen_run.h"
+#include "checkers/foreign/checking.h"
 
 namespace assay {
 

@@ -6,7 +6,7 @@
 #include <fstream>
 
 #include "harness/cli/verbs.h"
-#include "results/files.h"
+#include "results/files/files.h"
 
 namespace assay {
 namespace {

@@ -3,9 +3,9 @@
 #include <vector>
 
 #include "checkers/checker.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
-#include "checkers/history/option_role.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
+#include "checkers/base/option_role.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/models/registry.h"
 #include "checkers/words.h"
@@ -15,7 +15,7 @@
 #include "harness/suite/planning/profile.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/schedule/sequences.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 #include "results/assessment/obligations.h"
 #include "targets/api/target.h"
 #include "targets/stores/raft/planted/catalog.h"

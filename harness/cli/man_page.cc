@@ -1,6 +1,6 @@
 #include <cctype>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/cli/command_info.h"
 #include "harness/cli/help.h"
 

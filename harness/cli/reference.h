@@ -4,7 +4,7 @@
 #include <map>
 #include <string>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "harness/cli/command_info.h"
 
 namespace assay {

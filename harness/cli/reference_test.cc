@@ -3,11 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/history/json_text.h"
+#include "checkers/base/json_text.h"
 #include "checkers/testing/testing_paths.h"
 #include "harness/cli/help.h"
-#include "results/files.h"
-#include "results/schema.h"
+#include "results/files/files.h"
+#include "results/files/schema.h"
 #include "results/spec/run_options.h"
 
 namespace assay {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "results/report/markup.h"
 #include "results/spec/run_options.h"
 #include "targets/api/secrets.h"

@@ -1,14 +1,14 @@
 // `assay rerun --reproduce`.
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "harness/cli/rerun.h"
 #include "harness/cli/tested_build.h"
 #include "harness/plan/describe.h"
 #include "harness/plan/settings.h"
 #include "results/assessment/triage.h"
-#include "results/files.h"
+#include "results/files/files.h"
 #include "results/report/markup.h"
 
 namespace assay {

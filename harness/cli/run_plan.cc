@@ -6,13 +6,13 @@
 #include <vector>
 
 #include "checkers/history/episode_lines.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "checkers/words.h"
 #include "harness/cli/help.h"
 #include "harness/plan/recovery.h"
 #include "harness/suite/planning/purpose.h"
-#include "results/json_lists.h"
+#include "results/files/json_lists.h"
 #include "results/report/groups_text.h"
 #include "results/report/markup.h"
 

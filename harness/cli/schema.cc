@@ -1,9 +1,9 @@
-#include "results/schema.h"
+#include "results/files/schema.h"
 
 #include <algorithm>
 #include <cstdio>
 
-#include "checkers/history/json_text.h"
+#include "checkers/base/json_text.h"
 #include "harness/build_commit.h"
 #include "harness/cli/verbs.h"
 #include "harness/suite/planning/profile.h"

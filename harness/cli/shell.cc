@@ -16,7 +16,7 @@
 
 #include "harness/cli/verbs.h"
 #include "harness/run_id.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 
 namespace assay {
 namespace {

@@ -3,17 +3,17 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/json_text.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/conclude.h"
 #include "harness/suite/recording/night_state.h"
 #include "harness/suite/recording/records.h"
 #include "harness/suite/shrink/search.h"
 #include "results/assessment/findings.h"
-#include "results/files.h"
-#include "results/store.h"
+#include "results/files/files.h"
+#include "results/stored/store.h"
 #include "targets/backends/process/ssh/shell_words.h"
 
 namespace assay {

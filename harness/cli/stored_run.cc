@@ -3,15 +3,15 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
 #include "harness/cli/verbs.h"
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
 #include "harness/plan/settings.h"
 #include "harness/suite/shrink/candidates.h"
-#include "results/certificate.h"
-#include "results/json_lists.h"
+#include "results/assessment/certificate.h"
+#include "results/files/json_lists.h"
 
 namespace assay {
 namespace {

@@ -9,7 +9,7 @@
 #include "harness/plan/spec.h"
 #include "harness/suite/recording/recurrence.h"
 #include "results/assessment/findings.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 
 namespace assay {
 

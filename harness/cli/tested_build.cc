@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/plan/describe.h"
 #include "harness/plan/upgrade.h"
 #include "results/report/markup.h"

@@ -3,7 +3,7 @@
 
 #include "harness/console.h"
 #include "harness/plan/plan.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 
 namespace assay {
 

@@ -9,7 +9,7 @@
 #include <mutex>
 #include <thread>
 
-#include "harness/checking.h"
+#include "checkers/foreign/checking.h"
 
 namespace assay {
 

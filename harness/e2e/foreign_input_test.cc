@@ -8,7 +8,7 @@
 #include <regex>
 #include <sstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/testing/testing_manifest.h"
 #include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"

@@ -17,12 +17,12 @@
 #include <set>
 #include <thread>
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "harness/e2e/program.h"
 #include "targets/agent/process/child.h"
 #include "targets/agent/process/send_signal.h"
 #include "targets/backends/process/lab/lab.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {

@@ -25,16 +25,27 @@ struct Rule {
   std::vector<std::string> may_use;  // prefixes of what it may include, besides itself
 };
 
+// Adds all that concerns histories, but no checker.
+std::vector<std::string> above_histories(std::vector<std::string> prefixes) {
+  for (const char* folder : {"base", "history", "claims", "timeline", "formats"})
+    prefixes.push_back(std::string("checkers/") + folder + "/");
+  return prefixes;
+}
+
 // The first rule whose room is a prefix decides: the most specific stand first.
 const std::vector<Rule>& rules() {
   static const std::vector<Rule> rules = {
-      {"checkers/history/", {}},
+      {"checkers/base/", {}},
+      {"checkers/history/", {"checkers/base/"}},
+      {"checkers/claims/", {"checkers/base/", "checkers/history/"}},
+      {"checkers/timeline/", {"checkers/base/", "checkers/history/", "checkers/claims/"}},
+      {"checkers/formats/", {"checkers/base/", "checkers/history/", "checkers/claims/"}},
       {"checkers/", {"checkers/"}},
-      {"workloads/gen/", {"checkers/history/"}},
+      {"workloads/gen/", above_histories({})},
       {"workloads/", {"workloads/", "checkers/"}},
-      {"targets/api/", {"checkers/history/"}},
+      {"targets/api/", above_histories({})},
       {"targets/encoding/", {}},
-      {"targets/digest/", {"checkers/history/error.h"}},
+      {"targets/digest/", {"checkers/base/error.h"}},
       {"targets/asio/", {"targets/api/loop.h"}},
       {"targets/stores/raft/core/", {}},
       {"targets/stores/kv/service/", {}},
@@ -46,28 +57,32 @@ const std::vector<Rule>& rules() {
        {"targets/stores/raft/core/", "targets/stores/raft/storage/", "targets/stores/raft/replica/",
         "targets/stores/kv/service/"}},
       {"targets/stores/kv/http/",
-       {"targets/encoding/", "targets/stores/kv/service/", "targets/asio/", "checkers/history/"}},
+       {"targets/encoding/", "targets/stores/kv/service/", "targets/asio/", "checkers/base/"}},
       {"targets/stores/raft/",
-       {"targets/stores/kv/", "targets/asio/", "targets/api/skewed_clock.h", "checkers/history/"}},
+       {"targets/stores/kv/", "targets/asio/", "targets/api/skewed_clock.h", "checkers/base/"}},
       {"targets/stores/naive/server/",
        {"targets/stores/naive/", "targets/stores/raft/server/", "targets/stores/raft/disk/", "targets/stores/raft/core/types.h",
-        "targets/stores/kv/", "targets/asio/", "targets/api/skewed_clock.h", "checkers/history/"}},
+        "targets/stores/kv/", "targets/asio/", "targets/api/skewed_clock.h", "checkers/base/"}},
       {"targets/stores/naive/",
        {"targets/stores/kv/service/", "targets/stores/kv/http/error_table.h",
         "targets/stores/raft/core/types.h"}},
       {"targets/agent/",
-       {"targets/encoding/", "checkers/history/error.h", "checkers/history/time.h", "checkers/history/rng.h",
-        "checkers/history/disk_loss.h", "checkers/history/code_events.h",
-        "checkers/history/damage.h", "targets/api/file_view.h", "targets/api/link_delay.h", "targets/api/link_fault.h", "targets/api/log_pattern.h",
+       {"targets/encoding/", "checkers/base/error.h", "checkers/base/time.h", "checkers/base/rng.h",
+        "checkers/claims/disk_loss.h", "checkers/history/code_events.h",
+        "checkers/claims/damage.h", "targets/api/file_view.h", "targets/api/link_delay.h", "targets/api/link_fault.h", "targets/api/log_pattern.h",
         "targets/api/skewed_clock.h"}},
-      {"targets/backends/sim/", {"targets/api/", "targets/backends/cluster/", "targets/stores/", "checkers/history/"}},
-      {"targets/backends/", {"targets/encoding/", "targets/digest/", "targets/api/", "targets/agent/", "targets/asio/", "checkers/history/"}},
-      {"targets/adapters/",
-       {"targets/encoding/", "targets/api/", "targets/asio/", "targets/stores/kv/", "targets/agent/process/child.h",
+      {"targets/backends/sim/", above_histories({"targets/api/", "targets/backends/cluster/", "targets/stores/"})},
+      {"targets/backends/", above_histories({"targets/encoding/", "targets/digest/", "targets/api/", "targets/agent/", "targets/asio/"})},
+      {"targets/adapters/", above_histories({"targets/encoding/", "targets/api/", "targets/asio/", "targets/stores/kv/", "targets/agent/process/child.h",
         "targets/agent/process/account.h", "targets/agent/process/image_roots.h", "targets/agent/fd.h",
-        "targets/agent/process/send_signal.h", "targets/agent/process/proc_fs.h", "targets/agent/files.h", "targets/digest/", "checkers/history/"}},
-      {"targets/registry.cc", {"targets/api/", "targets/adapters/", "checkers/history/"}},
-      {"nemesis/", {"targets/api/", "workloads/gen/", "checkers/history/"}},
+        "targets/agent/process/send_signal.h", "targets/agent/process/proc_fs.h", "targets/agent/files.h", "targets/digest/"})},
+      {"targets/registry.cc", above_histories({"targets/api/", "targets/adapters/"})},
+      {"nemesis/", above_histories({"targets/api/", "workloads/gen/"})},
+      {"results/files/", {"checkers/"}},
+      {"results/measure/", {"results/files/", "results/assessment/assess.h", "results/report/document.h", "results/report/markup.h", "checkers/"}},
+      {"results/assessment/",
+       {"results/files/", "results/measure/requirement.h", "results/report/failure_story.h", "results/report/markup.h", "checkers/"}},
+      {"results/stored/", {"results/files/", "results/measure/", "results/assessment/", "results/spec/", "checkers/"}},
       {"results/", {"results/", "checkers/"}},
       {"harness/", {"harness/", "nemesis/", "workloads/", "targets/", "results/", "checkers/"}},
   };
@@ -78,7 +93,7 @@ const std::vector<Rule>& rules() {
 const std::vector<Rule>& libraries() {
   static const std::vector<Rule> libraries = {
       {"nlohmann/",
-       {"checkers/history/formats/history_io", "checkers/history/json_text", "results/",
+       {"checkers/base/json_", "results/",
         "targets/agent/", "targets/backends/process/", "targets/backends/cluster/sdk_output.cc",
         "targets/stores/kv/http/", "targets/adapters/exec/"}},
       {"boost/process/", {"targets/backends/process/child_carrier", "targets/asio/"}},
@@ -90,15 +105,15 @@ const std::vector<Rule>& libraries() {
       {"fuse", {"targets/agent/disk/file_system.cc"}},
       {"gelf.h", {"targets/agent/code/program_code.cc", "targets/agent/code/debug_file.cc"}},
       {"capstone/", {"targets/agent/trace/lock_sites.cc"}},
-      {"sys/ptrace.h", {"targets/agent/trace/", "targets/testing_prerequisites.h"}},
+      {"sys/ptrace.h", {"targets/agent/trace/", "targets/testing/testing_prerequisites.h"}},
       {"libssh2", {"targets/backends/process/ssh/ssh_shell.cc"}},
-      {"zlib.h", {"checkers/history/formats/compressed.cc", "targets/agent/pack.cc"}},
-      {"zstd.h", {"checkers/history/formats/compressed.cc"}},
+      {"zlib.h", {"checkers/formats/compressed.cc", "targets/agent/pack.cc"}},
+      {"zstd.h", {"checkers/formats/compressed.cc"}},
       {"hiredis/", {"targets/adapters/redis/redis_connection"}},
       {"grpc/", {"targets/adapters/kv/grpc_call.cc"}},
       {"google/protobuf/", {"targets/adapters/kv/etcd_messages.cc"}},
       {"boost/beast", {"targets/stores/kv/http/", "targets/stores/raft/server/", "targets/asio/", "targets/encoding/"}},
-      {"fmt/", {"checkers/history/formatting."}},
+      {"fmt/", {"checkers/base/formatting."}},
       {"CLI/", {"harness/cli/", "targets/stores/raft/server/command_line.cc"}},
   };
   return libraries;
@@ -297,8 +312,6 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       // The names of effects.
       {"checkers/history/fault_effect.cc", all_effects},
       {"targets/adapters/exec/description_schema.cc", effects},
-      // The data of released profiles, as in harness/suite/profiles/*.json.
-      {"harness/suite/released/legacy_profile.cc", {"partition", "pause", "kill", "rate"}},
       // The words of scripts, with the fault that each starts or stops.
       {"workloads/gen/script_step.cc", {"partition", "kill", "pause", "delay", "messages"}},
       // A model divides a history into partitions.
@@ -310,10 +323,10 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       // A class of error.
       {"checkers/cluster/requests.cc", {"reset"}},
       // The name of a checker of Jepsen's.
-      {"checkers/history/formats/jepsen_run.cc", {"clock"}},
+      {"checkers/formats/jepsen_run.cc", {"clock"}},
       // A figure, the rate of the load, and a host's pause.
-      {"results/figures.cc", {"restart"}},
-      {"results/compared_target.cc", {"rate"}},
+      {"results/measure/figures.cc", {"restart"}},
+      {"results/measure/compared_target.cc", {"rate"}},
       {"results/report/run_facts.cc", {"rate"}},
       {"results/report/text.cc", {"rate"}},
       {"harness/run/live_cluster.cc", {"stall"}},
@@ -338,14 +351,14 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"harness/suite/planning/case_fitter.cc", {"rate"}},
       {"harness/suite/compare/finished_runs.cc", {"rate"}},
       {"harness/suite/compare/plan_comparison.cc", {"rate"}},
-      {"results/performance.cc", {"rate"}},
+      {"results/measure/performance.cc", {"rate"}},
       {"harness/suite/recording/request_json.cc", {"rate"}},
       {"results/report/comparison_page.cc", {"rate"}},
       // The observer's lines of these names.
-      {"results/history_schema.cc", {"clock", "stall"}},
+      {"results/stored/history_schema.cc", {"clock", "stall"}},
       // A stall of the driver's host.
       {"checkers/history/vocabulary.cc", {"stall"}},
-      {"harness/oracle/flawed_store.cc", {"stall"}},
+      {"harness/testing/oracle/flawed_store.cc", {"stall"}},
       {"harness/run/host_monitor.cc", {"stall"}},
       {"results/report/run_strip.cc", {"stall"}},
       {"checkers/history/op.h", {"clock"}},                     // an observer's line
@@ -401,12 +414,11 @@ TEST(Layering, OnlyTheirOwnersNameFaults) {
   const std::vector<std::string> owners = {
       "nemesis/", "targets/agent/", "targets/backends/",
       // The frozen tables for released histories and certificates.
-      "checkers/history/fault_traits.cc", "checkers/clauses.cc"};
+      "checkers/claims/fault_traits.cc"};
   auto exempt = words_that_name_no_fault();
   auto unused = exempt;
   for (const std::string& path : source_files()) {
-    const bool fixture = path.starts_with("checkers/testing/") || path.starts_with("results/report/sample_");
-    if (starts_with_any(path, owners) || is_test(path) || fixture) continue;
+    if (starts_with_any(path, owners) || is_test(path)) continue;
     std::ifstream file(fs::path(assay::source_dir()) / path);
     int number = 0;
     for (std::string line; ++number, std::getline(file, line);) {

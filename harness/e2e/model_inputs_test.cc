@@ -5,7 +5,7 @@
 #include <fstream>
 #include <regex>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/e2e/program.h"
 
 namespace assay::e2e {

@@ -77,7 +77,7 @@ for group in "$@"; do
       ;;
     verdicts)
       part oracle env ASSAY_ORACLE_SEEDS=1..2000 ./assay test -R 'VerdictOracle|PlanningProperties'
-      part oracle-mutants harness/oracle/mutants.py
+      part oracle-mutants harness/testing/oracle/mutants.py
       for store in raft gokv postgres etcd; do
         part "correct-$store" harness/e2e/outside_stores.sh "$store" 1 2
         part "correct-$store-in-full" env ASSAY_MAX_TIME=1h harness/e2e/outside_stores.sh "$store" 3

@@ -1,9 +1,9 @@
 // Assay removes and replaces only what it wrote, and stores no credential.
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/e2e/sim/testing_simulation.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::e2e::own_files_test {
 namespace {

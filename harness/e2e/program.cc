@@ -15,7 +15,7 @@
 #include <filesystem>
 #include <thread>
 
-#include "checkers/history/json_text.h"
+#include "checkers/base/json_text.h"
 #include "targets/agent/process/send_signal.h"
 
 namespace assay::e2e {

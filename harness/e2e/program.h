@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/value.h"
+#include "checkers/base/value.h"
 #include "checkers/testing/testing_paths.h"
 
 namespace assay::e2e {

@@ -17,7 +17,7 @@
 #include "checkers/history/history_io.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/e2e/program.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {

@@ -6,13 +6,13 @@
 #include <fstream>
 
 #include "checkers/fact_table.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/own_calls.h"
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "checkers/registry.h"
 #include "harness/e2e/program.h"
 #include "harness/plan/piped_program.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {

@@ -10,7 +10,7 @@
 #include <memory>
 #include <thread>
 
-#include "checkers/history/formats/compressed.h"
+#include "checkers/formats/compressed.h"
 #include "harness/plan/upgrade.h"
 #include "harness/run/value_sizes.h"
 #include "targets/backends/process/ssh/shell_words.h"

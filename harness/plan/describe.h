@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "harness/plan/plan.h"
-#include "results/run_info.h"
-#include "results/store.h"
+#include "results/files/run_info.h"
+#include "results/stored/store.h"
 #include "targets/digest/sha256.h"
 
 namespace assay {

@@ -6,9 +6,9 @@
 #include "checkers/testing/testing_paths.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/recording/records.h"
-#include "results/evidence_json.h"
-#include "results/temp_folder.h"
-#include "targets/testing_prerequisites.h"
+#include "results/stored/evidence_json.h"
+#include "results/testing/temp_folder.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/faults.h"
 #include "nemesis/schedule/node_roles.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/plan/episodes.h"
 #include "harness/plan/items.h"
 #include "harness/plan/plan.h"

@@ -4,7 +4,7 @@
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/fact_table.h"
 #include "checkers/history/api_call.h"
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/episode_lines.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/rules.h"

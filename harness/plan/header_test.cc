@@ -3,11 +3,11 @@
 
 #include <fstream>
 
-#include "checkers/history/claims.h"
-#include "checkers/history/fault_traits.h"
-#include "checkers/history/formats/claim_audit.h"
+#include "checkers/claims/claims.h"
+#include "checkers/claims/fault_traits.h"
+#include "checkers/formats/claim_audit.h"
 #include "harness/plan/plan.h"
-#include "results/temp_folder.h"
+#include "results/testing/temp_folder.h"
 
 namespace assay {
 namespace {

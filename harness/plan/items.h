@@ -2,7 +2,7 @@
 // that it did.
 #pragma once
 
-#include "checkers/history/item_id.h"
+#include "checkers/claims/item_id.h"
 #include "harness/plan/plan.h"
 
 namespace assay {

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/plan/plan.h"
-#include "results/requirement.h"
+#include "results/measure/requirement.h"
 
 namespace assay {
 

@@ -1,7 +1,7 @@
 // Measuring: what --measure and --require add to a run.
 #pragma once
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 
 namespace assay {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/api/secrets.h"
 
 namespace assay {

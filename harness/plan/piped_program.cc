@@ -14,7 +14,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
 #include "targets/adapters/exec/program_connector.h"
 #include "targets/adapters/exec/response_pipe.h"

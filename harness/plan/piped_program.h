@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/time.h"
+#include "checkers/base/time.h"
 #include "checkers/program/workload_program.h"
 
 namespace assay {

@@ -5,8 +5,8 @@
 #include <random>
 
 #include "checkers/history/api_call.h"
-#include "checkers/history/claims.h"
-#include "checkers/history/formatting.h"
+#include "checkers/claims/claims.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/aging.h"

@@ -10,7 +10,7 @@
 #include <iterator>
 #include <set>
 
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/testing/testing_paths.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/cluster/recovery_time.h"
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "harness/plan/plan.h"
 
 namespace assay {

@@ -1,7 +1,7 @@
 // How long the store of a run may be unavailable, and how long the run waits for it.
 #pragma once
 
-#include "checkers/history/cluster_view.h"
+#include "checkers/timeline/cluster_view.h"
 
 namespace assay {
 

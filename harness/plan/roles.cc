@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "checkers/history/claims.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/rng.h"
+#include "checkers/claims/claims.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/rng.h"
 #include "nemesis/nemesis.h"
 
 namespace assay {

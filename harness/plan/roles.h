@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "checkers/history/option_role.h"
+#include "checkers/base/option_role.h"
 #include "harness/plan/spec.h"
 #include "targets/api/target.h"
 

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "harness/plan/plan.h"
 #include "harness/plan/settings.h"
 

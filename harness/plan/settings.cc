@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "nemesis/selection.h"
 #include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/description.h"

@@ -6,9 +6,9 @@
 #include <set>
 
 #include "checkers/checker.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/json_text.h"
 #include "checkers/history/vocabulary.h"
-#include "results/files.h"
+#include "results/files/files.h"
 #include "results/spec/run_options.h"
 
 namespace assay {

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/history/json_text.h"
-#include "results/schema.h"
+#include "checkers/base/json_text.h"
+#include "results/files/schema.h"
 #include "results/spec/run_options.h"
 
 namespace assay {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "nemesis/networks.h"
 #include "targets/backends/sim/settings.h"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/settings_reader.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/settings_reader.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/describe.h"
 #include "nemesis/selection.h"

@@ -7,7 +7,7 @@
 
 #include "harness/plan/spec.h"
 #include "nemesis/registry.h"
-#include "results/temp_folder.h"
+#include "results/testing/temp_folder.h"
 
 namespace assay {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/history/claims.h"
-#include "checkers/history/formatting.h"
+#include "checkers/claims/claims.h"
+#include "checkers/base/formatting.h"
 #include "harness/plan/piped_program.h"
 #include "harness/plan/settings.h"
 #include "nemesis/selection.h"

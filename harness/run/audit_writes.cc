@@ -5,7 +5,7 @@
 #include <set>
 
 #include "checkers/cluster/requests.h"
-#include "checkers/history/routing.h"
+#include "checkers/claims/routing.h"
 #include "workloads/churn.h"
 
 namespace assay {

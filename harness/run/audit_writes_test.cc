@@ -4,9 +4,9 @@
 #include <gtest/gtest.h>
 
 #include "checkers/history/audit_write.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/routing.h"
-#include "checkers/history/test_history.h"
+#include "checkers/base/formatting.h"
+#include "checkers/claims/routing.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/registry.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/gen/simulate.h"

@@ -5,12 +5,12 @@
 #include <functional>
 #include <memory>
 
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "harness/console.h"
 #include "harness/plan/plan.h"
 #include "harness/run/follower.h"
 #include "harness/run/recorder.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 #include "targets/backends/cluster/node_cluster.h"
 
 namespace assay {

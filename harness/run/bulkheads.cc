@@ -6,7 +6,7 @@
 #include <unordered_map>
 
 #include "checkers/history/op_classes.h"
-#include "checkers/history/routing.h"
+#include "checkers/claims/routing.h"
 
 namespace assay {
 namespace {

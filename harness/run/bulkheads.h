@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "checkers/history/topology.h"
+#include "checkers/claims/topology.h"
 #include "workloads/gen/generator.h"
 
 namespace assay {

@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "checkers/history/routing.h"
+#include "checkers/claims/routing.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/gen/simulate.h"
 

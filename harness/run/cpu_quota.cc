@@ -2,7 +2,7 @@
 
 #include <fstream>
 
-#include "checkers/history/settings_reader.h"
+#include "checkers/base/settings_reader.h"
 
 namespace assay {
 namespace {

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "targets/agent/test_support.h"
+#include "targets/testing/test_support.h"
 
 namespace assay::cpu_quota_test {
 namespace {

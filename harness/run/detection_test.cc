@@ -1,5 +1,5 @@
-#include "harness/run/testing_detection.h"
-#include "harness/suite/planning/testing_property.h"
+#include "harness/testing/testing_detection.h"
+#include "harness/testing/testing_property.h"
 #include "workloads/registry.h"
 
 namespace assay::testing_detection {
@@ -14,7 +14,7 @@ TEST_F(Detection, NoErrorPassesInAWorkloadOfTheBundledStore) {
   for (seed_ = first; seed_ <= last; ++seed_)
     for (const std::string& name : names)
       if (!test("raft", name)) left_out.insert(name);
-  // harness/oracle has logs and queues. No simulated store has leases or keys that expire, so
+  // harness/testing/oracle has logs and queues. No simulated store has leases or keys that expire, so
   // lease_test.cc and ttl_test.cc have those.
   EXPECT_EQ(left_out, (std::set<std::string>{"lease", "log", "queue", "ttl"}));
   EXPECT_EQ(kinds_.size(), std::size(kPlantedKindNames));

@@ -13,8 +13,8 @@
 #include <memory>
 #include <utility>
 
-#include "checkers/history/descriptor.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/descriptor.h"
+#include "checkers/base/json_text.h"
 #include "harness/run/real_loop.h"
 #include "nemesis/networks.h"
 #include "targets/agent/files.h"

@@ -1,6 +1,6 @@
 #include "harness/run/fault_lanes.h"
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
 #include "nemesis/selection.h"

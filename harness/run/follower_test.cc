@@ -2,13 +2,13 @@
 
 #include <gtest/gtest.h>
 
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/testing/run_script.h"
 #include "harness/run/fail_fast.h"
 #include "harness/run/real_loop.h"
 #include "workloads/registry.h"
-#include "workloads/simulated_map.h"
+#include "workloads/testing/simulated_map.h"
 
 namespace assay {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <fstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/run/real_loop.h"
 #include "harness/signal_flag.h"
 #include "targets/agent/host_slot.h"

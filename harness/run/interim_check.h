@@ -5,8 +5,8 @@
 #include <atomic>
 #include <thread>
 
-#include "harness/checking.h"
-#include "results/known_failures.h"
+#include "checkers/foreign/checking.h"
+#include "results/files/known_failures.h"
 #include "targets/api/target.h"
 
 namespace assay {

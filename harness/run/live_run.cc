@@ -5,7 +5,7 @@
 #include "checkers/history/vocabulary.h"
 #include "harness/run/segment.h"
 #include "harness/run/soak.h"
-#include "results/files.h"
+#include "results/files/files.h"
 
 namespace assay {
 namespace {

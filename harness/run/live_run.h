@@ -12,7 +12,7 @@
 #include "harness/run/follower.h"
 #include "harness/run/interim_check.h"
 #include "harness/run/runner.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 
 namespace assay {
 

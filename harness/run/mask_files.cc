@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "results/files.h"
+#include "results/files/files.h"
 #include "targets/agent/files.h"
 #include "targets/api/secrets.h"
 

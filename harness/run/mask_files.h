@@ -1,7 +1,7 @@
 // Masks credentials in what the nodes wrote themselves: logs, configuration and data.
 #pragma once
 
-#include "results/store.h"
+#include "results/stored/store.h"
 
 namespace assay {
 

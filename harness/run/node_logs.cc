@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "results/node_log.h"
+#include "results/files/node_log.h"
 #include "targets/api/secrets.h"
 
 namespace assay {

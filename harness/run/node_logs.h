@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/time.h"
-#include "results/store.h"
+#include "checkers/base/time.h"
+#include "results/stored/store.h"
 #include "targets/api/target.h"
 
 namespace assay {

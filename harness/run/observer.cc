@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/cluster/compared_replicas.h"
-#include "checkers/history/goals.h"
+#include "checkers/claims/goals.h"
 #include "checkers/history/episode_lines.h"
 #include "checkers/history/finding_kinds.h"
 #include "checkers/history/stalls.h"

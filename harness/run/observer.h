@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/cluster_view.h"
+#include "checkers/timeline/cluster_view.h"
 #include "checkers/history/unchecked.h"
 #include "harness/run/follower.h"
 #include "harness/run/recorder.h"

@@ -5,7 +5,7 @@
 
 #include <filesystem>
 
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/history_io.h"
 #include "targets/api/virtual_loop.h"
 

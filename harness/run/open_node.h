@@ -2,7 +2,7 @@
 #pragma once
 
 #include "harness/plan/plan.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 #include "targets/backends/process/ssh/remote_node.h"
 #include "targets/backends/cluster/node_cluster.h"
 

@@ -5,7 +5,7 @@
 #include "harness/plan/plan.h"
 #include "harness/run/backend.h"
 #include "harness/signal_flag.h"
-#include "results/temp_folder.h"
+#include "results/testing/temp_folder.h"
 
 namespace assay {
 namespace {

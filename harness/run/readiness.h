@@ -5,7 +5,7 @@
 
 #include "harness/plan/plan.h"
 #include "harness/run/observer.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 #include "targets/backends/cluster/node_cluster.h"
 
 namespace assay {

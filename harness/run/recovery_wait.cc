@@ -6,7 +6,7 @@
 
 #include "checkers/cluster/audit.h"
 #include "checkers/cluster/error_streaks.h"
-#include "checkers/history/routing.h"
+#include "checkers/claims/routing.h"
 
 namespace assay {
 namespace {

@@ -1,10 +1,10 @@
 #include "harness/run/segment.h"
 
-#include "checkers/history/claims.h"
-#include "checkers/history/formatting.h"
+#include "checkers/claims/claims.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/recovery.h"
-#include "results/performance.h"
+#include "results/measure/performance.h"
 
 namespace assay {
 namespace {

@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "harness/plan/plan.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 #include "targets/backends/cluster/node_cluster.h"
 
 namespace assay {

@@ -1,11 +1,11 @@
 // The simulator, in virtual time. Nothing of the host may reach the history, so it has no monitors.
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
 #include "harness/run/backend.h"
 #include "harness/signal_flag.h"
-#include "results/files.h"
+#include "results/files/files.h"
 #include "targets/backends/sim/simulation.h"
 
 namespace assay {

@@ -6,14 +6,14 @@
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/fact_table.h"
 #include "checkers/history/fill_records.h"
-#include "checkers/history/formatting.h"
-#include "harness/checking.h"
+#include "checkers/base/formatting.h"
+#include "checkers/foreign/checking.h"
 #include "harness/run/host_errands.h"
 #include "harness/signal_flag.h"
 #include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/findings.h"
 #include "results/report/markup.h"
-#include "results/requirement.h"
+#include "results/measure/requirement.h"
 #include "targets/agent/files.h"
 
 namespace assay {

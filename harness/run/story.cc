@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/audit_write.h"
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/cluster/recovery_time.h"
 #include "harness/plan/aging.h"

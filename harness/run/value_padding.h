@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "checkers/history/rng.h"
-#include "checkers/history/value.h"
+#include "checkers/base/rng.h"
+#include "checkers/base/value.h"
 
 namespace assay {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <utility>
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "harness/run/value_padding.h"
 #include "targets/api/target.h"
 

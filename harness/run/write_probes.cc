@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
-#include "results/performance.h"
+#include "checkers/base/formatting.h"
+#include "results/measure/performance.h"
 
 namespace assay {
 namespace {

@@ -8,7 +8,7 @@
 #include "harness/suite/recording/night_state.h"
 #include "harness/suite/recording/retention.h"
 #include "harness/suite/suite.h"
-#include "results/certificate.h"
+#include "results/assessment/certificate.h"
 
 namespace assay {
 

@@ -2,11 +2,11 @@
 
 #include <cctype>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "harness/suite/executing/runner.h"
 #include "results/assessment/assess.h"
-#include "results/requirement.h"
+#include "results/measure/requirement.h"
 
 namespace assay {
 namespace {

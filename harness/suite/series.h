@@ -7,7 +7,7 @@
 
 #include "harness/console.h"
 #include "harness/suite/executing/attempt.h"
-#include "results/known_failures.h"
+#include "results/files/known_failures.h"
 
 namespace assay {
 

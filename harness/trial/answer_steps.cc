@@ -1,4 +1,4 @@
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "harness/trial/steps.h"
 
 namespace assay::trial {

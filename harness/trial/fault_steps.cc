@@ -1,4 +1,4 @@
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "checkers/words.h"
 #include "harness/plan/capabilities.h"
 #include "harness/trial/steps.h"

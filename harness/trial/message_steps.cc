@@ -1,5 +1,5 @@
 // Tries logs and queues on a healthy cluster.
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/message_calls.h"
 #include "harness/trial/steps.h"
 

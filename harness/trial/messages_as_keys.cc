@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/message_calls.h"
 
 namespace assay::trial {

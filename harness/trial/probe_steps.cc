@@ -1,5 +1,5 @@
 // The change that the steps with faults interrupt: a write, or one of the store's own operations.
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/txn_steps.h"
 #include "harness/plan/workload_choice.h"
 #include "harness/trial/steps.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/cluster/demand.h"
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/watch_value.h"
 #include "harness/plan/workload_choice.h"
 #include "harness/run/readiness.h"

@@ -17,7 +17,7 @@
 #include "harness/run/real_loop.h"
 #include "harness/trial/messages_as_keys.h"
 #include "harness/trial/trial.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 #include "targets/agent/process/child.h"
 #include "targets/asio/relay.h"
 #include "targets/backends/cluster/node_cluster.h"

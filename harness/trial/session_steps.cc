@@ -1,7 +1,7 @@
 // Tries several sessions of a client at once, and measures what an operation costs.
 #include <vector>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/run/usage_monitor.h"
 #include "harness/trial/steps.h"
 

@@ -1,6 +1,6 @@
 #include "harness/trial/trial.h"
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/plan/workload_choice.h"
 #include "harness/trial/steps.h"
 #include "results/report/markup.h"

@@ -13,7 +13,7 @@
 #include "checkers/history/op.h"
 #include "harness/console.h"
 #include "harness/plan/plan.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 
 namespace assay {
 

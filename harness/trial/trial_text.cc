@@ -1,7 +1,7 @@
 // How a trial is told: a completion, a step, the whole of it.
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/trial/steps.h"
 
 namespace assay {

@@ -2,7 +2,7 @@
 // or lease something for a while by their own. Only the store's processes see it.
 #include "nemesis/faults/clock.h"
 
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "nemesis/faults/node_fault.h"
 #include "nemesis/registry.h"
 

@@ -7,7 +7,7 @@
 
 #include "checkers/history/vocabulary.h"
 #include "nemesis/nemesis.h"
-#include "targets/backends/process/scripted_cluster.h"
+#include "targets/testing/scripted_cluster.h"
 #include "workloads/gen/simulate.h"
 
 namespace assay {

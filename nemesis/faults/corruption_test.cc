@@ -1,8 +1,8 @@
 #include <gtest/gtest.h>
 
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 #include "nemesis/registry.h"
-#include "nemesis/testing_cluster.h"
+#include "nemesis/testing/testing_cluster.h"
 
 namespace assay {
 namespace {

@@ -3,7 +3,7 @@
 // among them.
 #include <numeric>
 
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/spaces.h"
 #include "checkers/history/vocabulary.h"
 #include "nemesis/faults/crash_point_deck.h"

@@ -2,7 +2,7 @@
 // for, some of them twice. Nothing is lost: what is only slow looks like what is gone.
 #include "nemesis/faults/delay.h"
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "nemesis/fault_site.h"
 #include "nemesis/faults/link_run.h"
 #include "nemesis/faults/partition.h"

@@ -1,7 +1,7 @@
 // What goes wrong with disks: power loss (SIGKILL, and what was not synced is gone), calls that fail
 // or are slow, no room. The nodes' data folders lie on a file system of the agent's from the first
 // start on.
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "nemesis/fault_site.h"
 #include "nemesis/faults/node_fault.h"

@@ -1,6 +1,6 @@
 #include "nemesis/faults/ext4.h"
 
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "nemesis/registry.h"
 #include "nemesis/selection.h"
 

@@ -2,7 +2,7 @@
 
 #include "checkers/history/vocabulary.h"
 #include "nemesis/registry.h"
-#include "nemesis/testing_cluster.h"
+#include "nemesis/testing/testing_cluster.h"
 
 namespace assay {
 namespace {

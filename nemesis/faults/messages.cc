@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "nemesis/fault_site.h"
 #include "nemesis/faults/delay.h"
 #include "nemesis/faults/link_run.h"

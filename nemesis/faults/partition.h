@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "nemesis/aim.h"
 #include "targets/api/cluster.h"
 

@@ -1,6 +1,6 @@
 // Single threads of the store stop at the entry of a function or beside a lock, while the others
 // run. That widens the windows of races. The agent chooses the places (stall_policy.h).
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/spaces.h"
 #include "nemesis/faults/node_fault.h"
 #include "nemesis/registry.h"

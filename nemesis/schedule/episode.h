@@ -9,7 +9,7 @@
 #include <set>
 #include <string>
 
-#include "checkers/history/owed.h"
+#include "checkers/timeline/owed.h"
 #include "nemesis/aim.h"
 #include "nemesis/schedule/steps.h"
 

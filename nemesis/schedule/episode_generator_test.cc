@@ -5,7 +5,7 @@
 #include "nemesis/faults/own.h"
 #include "nemesis/schedule/log_moments.h"
 #include "nemesis/schedule/node_roles.h"
-#include "nemesis/testing_cluster.h"
+#include "nemesis/testing/testing_cluster.h"
 #include "workloads/gen/combinators.h"
 
 namespace assay {

@@ -2,7 +2,7 @@
 
 #include <numeric>
 
-#include "checkers/history/claimed.h"
+#include "checkers/claims/claimed.h"
 
 namespace assay {
 

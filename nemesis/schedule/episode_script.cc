@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "nemesis/selection.h"
 #include "targets/api/log_pattern.h"
 

@@ -2,7 +2,7 @@
 // survive being written and read again.
 #include <cstdint>
 
-#include "checkers/history/json_text.h"
+#include "checkers/base/json_text.h"
 #include "nemesis/schedule/episode_script.h"
 #include "nemesis/schedule/node_roles.h"
 #include "targets/api/log_pattern.h"

@@ -4,7 +4,7 @@
 #include <array>
 #include <set>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 
 namespace assay {
 namespace {

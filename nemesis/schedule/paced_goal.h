@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "checkers/history/goals.h"
+#include "checkers/claims/goals.h"
 
 namespace assay {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "checkers/history/fault_traits.h"
+#include "checkers/claims/fault_traits.h"
 #include "nemesis/schedule/episode_generator.h"
 #include "nemesis/schedule/log_moments.h"
 #include "nemesis/schedule/script_steps.h"

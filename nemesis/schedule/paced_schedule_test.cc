@@ -5,7 +5,7 @@
 
 #include "checkers/history/api_call.h"
 #include "nemesis/faults/own.h"
-#include "nemesis/testing_cluster.h"
+#include "nemesis/testing/testing_cluster.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/gen/simulate.h"
 

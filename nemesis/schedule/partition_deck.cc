@@ -1,6 +1,6 @@
 #include "nemesis/schedule/partition_deck.h"
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "nemesis/faults/partition.h"
 
 namespace assay {

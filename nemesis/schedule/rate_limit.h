@@ -2,7 +2,7 @@
 // every fault, which says nothing about its recovery. Pure.
 #pragma once
 
-#include "checkers/history/time.h"
+#include "checkers/base/time.h"
 
 namespace assay {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "nemesis/schedule/log_moments.h"
 #include "nemesis/schedule/node_roles.h"
 #include "targets/api/log_pattern.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/op_classes.h"
-#include "checkers/history/routing.h"
+#include "checkers/claims/routing.h"
 #include "checkers/history/vocabulary.h"
 #include "workloads/gen/combinators.h"
 

@@ -7,8 +7,8 @@
 #include <deque>
 #include <vector>
 
-#include "checkers/history/rng.h"
-#include "checkers/history/topology.h"
+#include "checkers/base/rng.h"
+#include "checkers/claims/topology.h"
 #include "nemesis/schedule/rate_limit.h"
 #include "workloads/gen/generator.h"
 

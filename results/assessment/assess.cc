@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/episode_lines.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/words.h"
 #include "results/assessment/guarantee_status.h"
 #include "results/assessment/incident_caveats.h"

@@ -16,8 +16,8 @@
 #include "results/assessment/failures.h"
 #include "results/assessment/inventory.h"
 #include "results/assessment/obligations.h"
-#include "results/failure_summary.h"
-#include "results/known_failures.h"
+#include "results/assessment/failure_summary.h"
+#include "results/files/known_failures.h"
 
 namespace assay {
 

@@ -3,11 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/history/json_text.h"
-#include "checkers/history/rng.h"
+#include "checkers/base/json_text.h"
+#include "checkers/base/rng.h"
 #include "results/assessment/reservations.h"
-#include "results/assessment/testing_evidence.h"
-#include "results/evidence_json.h"
+#include "results/testing/testing_evidence.h"
+#include "results/stored/evidence_json.h"
 
 namespace assay::assess_test {
 namespace {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "checkers/anomalies.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "results/report/markup.h"
 
 namespace assay {

@@ -11,7 +11,7 @@
 #include "checkers/checker.h"
 #include "checkers/cluster/incidents.h"
 #include "checkers/cluster/power_losses.h"
-#include "checkers/history/item_id.h"
+#include "checkers/claims/item_id.h"
 #include "checkers/planted/planted_kind.h"
 #include "results/assessment/findings.h"
 #include "results/assessment/obligations.h"

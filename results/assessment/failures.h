@@ -8,8 +8,8 @@
 
 #include "results/assessment/evidence.h"
 #include "results/assessment/symptom.h"
-#include "results/failure_summary.h"
-#include "results/known_failures.h"
+#include "results/assessment/failure_summary.h"
+#include "results/files/known_failures.h"
 
 namespace assay {
 

@@ -6,7 +6,7 @@
 #include "checkers/anomalies.h"
 #include "checkers/cluster/soak.h"
 #include "checkers/episode_context.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/crash_name.h"
 

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "results/assessment/released.h"
-#include "results/assessment/testing_evidence.h"
+#include "results/testing/testing_evidence.h"
 
 namespace assay::findings_test {
 namespace {

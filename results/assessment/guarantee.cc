@@ -1,6 +1,6 @@
 #include "results/assessment/guarantee.h"
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "results/report/markup.h"
 
 namespace assay {

@@ -1,6 +1,6 @@
 #include "results/assessment/incident_caveats.h"
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/words.h"
 
 namespace assay {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/item_id.h"
+#include "checkers/claims/item_id.h"
 
 namespace assay {
 

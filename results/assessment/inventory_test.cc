@@ -2,9 +2,9 @@
 #include <gtest/gtest.h>
 
 #include "checkers/history/episode_lines.h"
-#include "checkers/history/json_text.h"
-#include "checkers/history/topology.h"
-#include "results/assessment/testing_evidence.h"
+#include "checkers/base/json_text.h"
+#include "checkers/claims/topology.h"
+#include "results/testing/testing_evidence.h"
 
 namespace assay::testing_evidence {
 namespace {

@@ -3,17 +3,17 @@
 #include <algorithm>
 
 #include "checkers/history/api_call.h"
-#include "checkers/history/claimed.h"
-#include "checkers/history/claims.h"
-#include "checkers/history/consistency_model.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/item_id.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/claims/claims.h"
+#include "checkers/claims/consistency_model.h"
+#include "checkers/base/formatting.h"
+#include "checkers/claims/item_id.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/own_calls.h"
-#include "checkers/history/time.h"
-#include "checkers/history/topology.h"
+#include "checkers/base/time.h"
+#include "checkers/claims/topology.h"
 #include "checkers/history/vocabulary.h"
-#include "results/json_lists.h"
+#include "results/files/json_lists.h"
 
 namespace assay {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "checkers/history/fault_effect.h"
-#include "checkers/history/value.h"
+#include "checkers/base/value.h"
 #include "results/assessment/guarantee.h"
 
 namespace assay {

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "results/assessment/evidence.h"
-#include "results/known_failures.h"
+#include "results/files/known_failures.h"
 
 namespace assay {
 

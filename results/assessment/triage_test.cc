@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "checkers/anomalies.h"
-#include "checkers/history/rng.h"
-#include "results/assessment/testing_evidence.h"
+#include "checkers/base/rng.h"
+#include "results/testing/testing_evidence.h"
 
 namespace assay::triage_test {
 namespace {

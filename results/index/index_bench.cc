@@ -3,9 +3,9 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/testing/testing_paths.h"
-#include "results/files.h"
+#include "results/files/files.h"
 #include "results/index/page.h"
 
 namespace assay {

@@ -1,16 +1,16 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/testing/testing_paths.h"
 #include "results/assessment/findings.h"
-#include "results/files.h"
+#include "results/files/files.h"
 #include "results/index/page.h"
 #include "results/index/suites.h"
 #include "results/index/trends.h"
-#include "results/report/testing_chromium.h"
-#include "results/store.h"
-#include "results/temp_folder.h"
+#include "results/testing/testing_chromium.h"
+#include "results/stored/store.h"
+#include "results/testing/temp_folder.h"
 
 namespace assay {
 namespace {

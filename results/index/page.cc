@@ -4,8 +4,8 @@
 #include <map>
 #include <set>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/time.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/time.h"
 #include "results/index/trends.h"
 #include "results/report/document.h"
 #include "results/report/markup.h"

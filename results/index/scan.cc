@@ -13,14 +13,14 @@
 
 #include "checkers/cluster/count_names.h"
 #include "checkers/fact_table.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "checkers/history/vocabulary.h"
 #include "results/assessment/findings.h"
-#include "results/files.h"
+#include "results/files/files.h"
 #include "results/index/suites.h"
-#include "results/schema.h"
-#include "results/store.h"
+#include "results/files/schema.h"
+#include "results/stored/store.h"
 
 namespace assay {
 namespace {

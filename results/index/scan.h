@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/error.h"
-#include "results/failure_summary.h"
+#include "checkers/base/error.h"
+#include "results/assessment/failure_summary.h"
 
 namespace assay {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/value.h"
+#include "checkers/base/value.h"
 #include "results/index/scan.h"
 
 namespace assay {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <span>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/time.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/time.h"
 #include "results/report/labels.h"
 #include "results/report/markup.h"
 

@@ -1,9 +1,9 @@
 // A certificate as a document: its first screen, and then all that it rests on.
-#include "results/certificate.h"
+#include "results/assessment/certificate.h"
 
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "results/report/certificate_lines.h"
 #include "results/report/certificate_screen.h"
 #include "results/report/inventory_lines.h"

@@ -1,8 +1,8 @@
 // The junit.xml of a certificate. It follows the verdict apart from known failures.
 #include <map>
 
-#include "checkers/history/formatting.h"
-#include "results/certificate.h"
+#include "checkers/base/formatting.h"
+#include "results/assessment/certificate.h"
 #include "results/report/certificate_lines.h"
 #include "results/report/markup.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/spaces.h"
 #include "checkers/words.h"
 #include "results/report/comparison_table.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "results/certificate.h"
+#include "results/assessment/certificate.h"
 
 namespace assay::report {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <functional>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "results/assessment/guarantee_status.h"
 #include "results/report/certificate_lines.h"

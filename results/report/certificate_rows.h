@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "results/certificate.h"
+#include "results/assessment/certificate.h"
 #include "results/report/document.h"
 
 namespace assay::report {

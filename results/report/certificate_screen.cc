@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/words.h"
 #include "results/report/certificate_lines.h"
 #include "results/report/failure_causes.h"
@@ -11,7 +11,7 @@
 #include "results/report/labels.h"
 #include "results/report/markup.h"
 #include "results/report/power_loss_notes.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 
 namespace assay::report {
 namespace first_screen {

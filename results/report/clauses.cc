@@ -1,7 +1,7 @@
 // What one run says of the guarantees, by the rules of a certificate.
 #include <map>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "results/assessment/assess.h"
 #include "results/report/html_elements.h"
 #include "results/report/html_sections.h"

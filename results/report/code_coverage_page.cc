@@ -1,8 +1,8 @@
 // code-coverage.html: each package, and the functions in it that never ran.
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
-#include "results/code_coverage.h"
+#include "checkers/base/formatting.h"
+#include "results/files/code_coverage.h"
 #include "results/report/document.h"
 #include "results/report/html_elements.h"
 #include "results/report/markup.h"

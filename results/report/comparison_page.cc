@@ -3,7 +3,7 @@
 #include <cctype>
 #include <set>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "results/report/comparison_plots.h"
 #include "results/report/comparison_table.h"
 #include "results/report/document.h"

@@ -1,7 +1,7 @@
 // The drawings of comparison.html, as SVG. Empty if there is nothing to draw.
 #pragma once
 
-#include "results/comparison.h"
+#include "results/measure/comparison.h"
 
 namespace assay::report {
 

@@ -1,7 +1,7 @@
 // The table of a comparison, shared by its terminal, Markdown and HTML forms. Nothing is escaped.
 #pragma once
 
-#include "results/comparison.h"
+#include "results/measure/comparison.h"
 
 namespace assay::report {
 

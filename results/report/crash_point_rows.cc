@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/cluster/crash_points.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 
 namespace assay::report {
 

@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "checkers/cluster/node_exits.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "results/report/html_elements.h"
 #include "results/report/markup.h"
 

@@ -7,7 +7,7 @@
 
 #include "checkers/history/history.h"
 #include "results/report/document.h"
-#include "results/run_info.h"
+#include "results/files/run_info.h"
 
 namespace assay::report {
 

@@ -5,13 +5,13 @@
 
 #include <fstream>
 
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/registry.h"
 #include "checkers/testing/run_script.h"
 #include "results/report/html.h"
 #include "results/report/markdown.h"
 #include "results/report/text.h"
-#include "results/temp_folder.h"
+#include "results/testing/temp_folder.h"
 
 namespace assay {
 namespace {

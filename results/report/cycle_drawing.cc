@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "results/report/drawings.h"
 #include "results/report/markup.h"
 #include "results/report/svg.h"

@@ -9,7 +9,7 @@
 #include "checkers/history/api_call.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/own_calls.h"
-#include "checkers/history/topology.h"
+#include "checkers/claims/topology.h"
 #include "results/report/markup.h"
 #include "results/report/words.h"
 

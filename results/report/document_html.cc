@@ -1,5 +1,5 @@
 // A Document as HTML, without scripts.
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "results/report/document.h"
 #include "results/report/html_elements.h"
 #include "results/report/html_style.h"

@@ -1,5 +1,5 @@
 // A Document as Markdown.
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "results/report/document.h"
 #include "results/report/markup.h"
 

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "results/report/well_formed.h"
+#include "results/testing/well_formed.h"
 
 namespace assay::report::document_test {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/words.h"
 #include "results/assessment/tally.h"
 #include "results/report/markup.h"

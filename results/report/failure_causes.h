@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "results/certificate.h"
+#include "results/assessment/certificate.h"
 
 namespace assay::report {
 

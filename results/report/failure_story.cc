@@ -7,10 +7,10 @@
 
 #include "checkers/affected_nodes.h"
 #include "checkers/episode_context.h"
-#include "checkers/history/fault_traits.h"
+#include "checkers/claims/fault_traits.h"
 #include "checkers/history/fill_records.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/topology.h"
+#include "checkers/base/formatting.h"
+#include "checkers/claims/topology.h"
 #include "checkers/words.h"
 #include "results/report/drawings.h"
 #include "results/report/file_words.h"

@@ -2,9 +2,9 @@
 #include <gmock/gmock.h>
 
 #include "checkers/episode_context.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/test_history.h"
-#include "results/failure_summary.h"
+#include "checkers/base/formatting.h"
+#include "checkers/testing/test_history.h"
+#include "results/assessment/failure_summary.h"
 #include "results/report/failure_story.h"
 #include "results/report/html.h"
 #include "results/report/markdown.h"

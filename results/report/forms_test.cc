@@ -3,15 +3,15 @@
 #include <gtest/gtest.h>
 
 #include "checkers/facts.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/json_text.h"
 #include "results/report/html.h"
 #include "results/report/json.h"
 #include "results/report/junit.h"
 #include "results/report/markdown.h"
-#include "results/report/sample_run.h"
+#include "results/testing/sample_run.h"
 #include "results/report/text.h"
-#include "results/report/well_formed.h"
-#include "results/schema.h"
+#include "results/testing/well_formed.h"
+#include "results/files/schema.h"
 
 namespace assay {
 namespace {

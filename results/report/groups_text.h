@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "checkers/history/topology.h"
+#include "checkers/claims/topology.h"
 
 namespace assay {
 

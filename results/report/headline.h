@@ -8,7 +8,7 @@
 
 #include "checkers/checker.h"
 #include "results/report/digest.h"
-#include "results/run_info.h"
+#include "results/files/run_info.h"
 
 namespace assay::report {
 

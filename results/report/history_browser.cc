@@ -4,7 +4,7 @@
 #include <map>
 #include <unordered_map>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "results/report/fault_reach.h"
 #include "results/report/html_elements.h"
 #include "results/report/lanes.h"

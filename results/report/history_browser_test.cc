@@ -3,11 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/test_history.h"
+#include "checkers/base/formatting.h"
+#include "checkers/testing/test_history.h"
 #include "results/report/html.h"
-#include "results/report/sample_run.h"
-#include "results/report/testing_chromium.h"
+#include "results/testing/sample_run.h"
+#include "results/testing/testing_chromium.h"
 
 namespace assay {
 namespace {

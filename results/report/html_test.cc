@@ -6,9 +6,9 @@
 #include <cstring>
 #include <cstdlib>
 
-#include "results/files.h"
-#include "results/report/sample_run.h"
-#include "results/report/well_formed.h"
+#include "results/files/files.h"
+#include "results/testing/sample_run.h"
+#include "results/testing/well_formed.h"
 
 namespace assay {
 namespace {

@@ -4,7 +4,7 @@
 #include <functional>
 #include <map>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 
 namespace assay::report {
 namespace {

@@ -1,10 +1,10 @@
 #include "results/report/json.h"
 
-#include "checkers/history/reading_notes.h"
+#include "checkers/formats/reading_notes.h"
 #include "results/report/file_words.h"
 #include "checkers/episode_context.h"
 #include "checkers/facts.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/json_text.h"
 #include "results/report/markup.h"
 #include "results/report/run_failures.h"
 

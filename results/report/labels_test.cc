@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "results/report/html.h"
-#include "results/report/sample_run.h"
+#include "results/testing/sample_run.h"
 
 namespace assay {
 namespace {

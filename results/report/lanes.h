@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/topology.h"
+#include "checkers/claims/topology.h"
 #include "results/report/axis.h"
 #include "results/report/report.h"
 #include "results/report/svg.h"

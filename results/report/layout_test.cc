@@ -7,14 +7,14 @@
 #include <map>
 #include <string>
 
-#include "checkers/history/formatting.h"
-#include "results/files.h"
+#include "checkers/base/formatting.h"
+#include "results/files/files.h"
 #include "results/report/html.h"
 #include "results/report/markup.h"
-#include "results/report/sample_certificate.h"
-#include "results/report/sample_comparison.h"
-#include "results/report/sample_run.h"
-#include "results/report/testing_chromium.h"
+#include "results/testing/sample_certificate.h"
+#include "results/testing/sample_comparison.h"
+#include "results/testing/sample_run.h"
+#include "results/testing/testing_chromium.h"
 
 namespace assay {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/txn_steps.h"
 #include "results/report/html_elements.h"
 #include "results/report/words.h"

@@ -4,8 +4,8 @@
 #include <cctype>
 #include <charconv>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/utf8.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/utf8.h"
 #include "checkers/words.h"
 
 namespace assay::report {

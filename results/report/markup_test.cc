@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "results/report/well_formed.h"
+#include "results/testing/well_formed.h"
 
 namespace assay::report {
 namespace {

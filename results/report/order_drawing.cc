@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/serving_node.h"
 #include "results/report/markup.h"
 #include "results/report/words.h"

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "checkers/history/api_call.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/own_calls.h"
 #include "results/report/fault_reach.h"

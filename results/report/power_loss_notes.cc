@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 
 namespace assay::report {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "results/certificate.h"
+#include "results/assessment/certificate.h"
 
 namespace assay::report {
 

@@ -11,8 +11,8 @@
 #include "results/report/digest.h"
 #include "results/report/headline.h"
 #include "results/report/list_divergence.h"
-#include "results/requirement.h"
-#include "results/run_info.h"
+#include "results/measure/requirement.h"
+#include "results/files/run_info.h"
 
 namespace assay {
 

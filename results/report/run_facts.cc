@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
-#include "results/performance.h"
+#include "checkers/base/formatting.h"
+#include "results/measure/performance.h"
 #include "results/report/groups_text.h"
 #include "results/report/headline.h"
 #include "results/report/markup.h"
-#include "results/text_map.h"
+#include "results/files/text_map.h"
 
 namespace assay::report {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "results/report/digest.h"
-#include "results/run_info.h"
+#include "results/files/run_info.h"
 
 namespace assay::report {
 

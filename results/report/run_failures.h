@@ -2,7 +2,7 @@
 #pragma once
 
 #include "results/assessment/assess.h"
-#include "results/run_info.h"
+#include "results/files/run_info.h"
 
 namespace assay {
 

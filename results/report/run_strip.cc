@@ -2,7 +2,7 @@
 #include <cmath>
 #include <set>
 
-#include "checkers/history/fault_traits.h"
+#include "checkers/claims/fault_traits.h"
 #include "checkers/history/fill_records.h"
 #include "results/report/drawings.h"
 #include "results/report/lanes.h"

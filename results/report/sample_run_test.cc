@@ -1,4 +1,4 @@
-#include "results/report/sample_run.h"
+#include "results/testing/sample_run.h"
 
 #include <gtest/gtest.h>
 

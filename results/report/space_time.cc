@@ -2,7 +2,7 @@
 // messages.
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "results/report/drawings.h"
 #include "results/report/markup.h"
 #include "results/report/space_time_events.h"

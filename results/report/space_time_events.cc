@@ -4,9 +4,9 @@
 #include <map>
 #include <tuple>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
-#include "results/anomaly_time.h"
+#include "results/measure/anomaly_time.h"
 #include "results/report/markup.h"
 
 namespace assay::report {

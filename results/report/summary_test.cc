@@ -3,10 +3,10 @@
 #include <gtest/gtest.h>
 
 #include "checkers/facts.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
-#include "checkers/history/json_text.h"
-#include "checkers/history/test_history.h"
+#include "checkers/base/json_text.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/testing/run_script.h"
 #include "results/assessment/findings.h"
 #include "results/report/fault_reach.h"
@@ -14,7 +14,7 @@
 #include "results/report/html_sections.h"
 #include "results/report/markdown.h"
 #include "results/report/outage_timeline.h"
-#include "results/report/sample_run.h"
+#include "results/testing/sample_run.h"
 #include "results/report/text.h"
 
 namespace assay::summary_test {

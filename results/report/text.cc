@@ -6,7 +6,7 @@
 
 #include "checkers/cluster/resource_growth.h"
 #include "checkers/history/api_call.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "results/report/crash_point_rows.h"
 #include "results/report/file_words.h"
 #include "results/report/html_sections.h"

@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/testing/run_script.h"
-#include "results/report/sample_run.h"
+#include "results/testing/sample_run.h"
 
 namespace assay::report {
 namespace {

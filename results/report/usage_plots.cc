@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/cluster/soak.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "results/report/axis.h"
 #include "results/report/html_elements.h"
 #include "results/report/markup.h"

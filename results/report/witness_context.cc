@@ -8,15 +8,15 @@
 #include <sstream>
 
 #include "checkers/episode_context.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/stalls.h"
 #include "checkers/serving_node.h"
-#include "results/anomaly_time.h"
+#include "results/measure/anomaly_time.h"
 #include "results/assessment/anomaly_kinds.h"
 #include "results/report/fault_reach.h"
 #include "results/report/markup.h"
 #include "results/report/words.h"
-#include "results/unusual_lines.h"
+#include "results/report/unusual_lines.h"
 
 namespace assay::report {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 #include "results/report/report.h"
 
 namespace assay::report::witness_context_test {

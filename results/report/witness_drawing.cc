@@ -2,7 +2,7 @@
 #include <cmath>
 #include <map>
 
-#include "checkers/history/routing.h"
+#include "checkers/claims/routing.h"
 #include "checkers/serving_node.h"
 #include "results/report/drawings.h"
 #include "results/report/lanes.h"

@@ -2,7 +2,7 @@
 
 #include "checkers/api/calls.h"
 #include "checkers/history/txn_steps.h"
-#include "checkers/history/unused_members.h"
+#include "checkers/base/unused_members.h"
 #include "results/report/markup.h"
 
 namespace assay::report {

@@ -5,10 +5,10 @@
 #include <sstream>
 
 #include "checkers/checker.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/option_role.h"
-#include "checkers/history/settings_reader.h"
-#include "results/requirement.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/option_role.h"
+#include "checkers/base/settings_reader.h"
+#include "results/measure/requirement.h"
 
 namespace assay::option_syntax {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <type_traits>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "results/spec/option_syntax.h"
 
 namespace assay {

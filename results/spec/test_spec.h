@@ -7,13 +7,13 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/error.h"
-#include "checkers/history/time.h"
-#include "checkers/history/value.h"
+#include "checkers/base/error.h"
+#include "checkers/base/time.h"
+#include "checkers/base/value.h"
 
 namespace assay {
 
-enum class OptionRole : uint8_t;  // checkers/history/option_role.h
+enum class OptionRole : uint8_t;  // checkers/base/option_role.h
 
 struct FaultSpec {
   std::string kind;                 // "kill"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/memory_store.h"
 

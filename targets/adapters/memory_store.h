@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "checkers/history/op.h"
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "checkers/history/watch_value.h"
 #include "targets/adapters/memory_messages.h"
 

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "targets/stores/naive/server/options.h"
 #include "targets/adapters/naive_target.h"
 #include "targets/stores/raft/server/options.h"

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cstring>
 
-#include "checkers/history/claims.h"
-#include "checkers/history/option_role.h"
-#include "checkers/history/rng.h"
+#include "checkers/claims/claims.h"
+#include "checkers/base/option_role.h"
+#include "checkers/base/rng.h"
 #include "targets/adapters/bundled_target.h"
 #include "targets/adapters/operator_action.h"
 #include "targets/adapters/raft_transfer.h"

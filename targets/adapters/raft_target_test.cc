@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "targets/stores/raft/server/options.h"
 
 namespace assay {

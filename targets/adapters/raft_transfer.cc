@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/adapters/kv/kv_client.h"
 #include "targets/adapters/kv/kv_connection.h"
 

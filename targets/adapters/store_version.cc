@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <sstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/adapters/suite_memo.h"
 #include "targets/agent/files.h"
 #include "targets/agent/process/image_roots.h"

@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 
 namespace assay {
 

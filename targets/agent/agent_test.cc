@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "checkers/testing/testing_paths.h"
-#include "targets/agent/agent_under_test.h"
+#include "targets/testing/agent_under_test.h"
 #include "targets/encoding/base64.h"
 #include "targets/agent/protocol.h"
 

@@ -1,5 +1,5 @@
 // Not tests of their own: the helper of the tests in this folder (agent_under_test.h).
-#include "targets/agent/agent_under_test.h"
+#include "targets/testing/agent_under_test.h"
 
 #include <fcntl.h>
 #include <poll.h>

@@ -5,7 +5,7 @@
 
 #include "targets/agent/process/send_signal.h"
 #include "targets/api/link_fault.h"
-#include "targets/agent/agent_under_test.h"
+#include "targets/testing/agent_under_test.h"
 #include "targets/agent/process/child.h"
 #include "targets/agent/process/proc_fs.h"
 #include "targets/agent/protocol.h"

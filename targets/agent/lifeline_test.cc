@@ -1,7 +1,7 @@
 // However an agent ends, nothing that it started or installed is left.
 #include <signal.h>
 
-#include "targets/agent/agent_under_test.h"
+#include "targets/testing/agent_under_test.h"
 #include "targets/agent/net/firewall.h"
 #include "targets/agent/process/proc_fs.h"
 #include "targets/agent/process/send_signal.h"

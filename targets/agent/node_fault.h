@@ -16,8 +16,8 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/disk_loss.h"
-#include "checkers/history/error.h"
+#include "checkers/claims/disk_loss.h"
+#include "checkers/base/error.h"
 #include "targets/agent/process/daemons.h"
 #include "targets/agent/poll_loop.h"
 

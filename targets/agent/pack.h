@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 
 namespace assay::agent {
 

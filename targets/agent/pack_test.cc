@@ -7,7 +7,7 @@
 #include <map>
 
 #include "targets/agent/process/child.h"
-#include "targets/agent/test_support.h"
+#include "targets/testing/test_support.h"
 
 namespace assay::agent::pack_test {
 namespace {

@@ -7,7 +7,7 @@
 #include <list>
 #include <map>
 
-#include "checkers/history/time.h"
+#include "checkers/base/time.h"
 
 namespace assay::agent {
 

@@ -95,7 +95,7 @@
 
 #include <cstddef>
 
-#include "checkers/history/time.h"
+#include "checkers/base/time.h"
 
 namespace assay::agent {
 

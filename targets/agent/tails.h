@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "targets/agent/poll_loop.h"
 #include "targets/agent/protocol.h"
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/fault_traits.h"
+#include "checkers/claims/fault_traits.h"
 #include "targets/api/layout.h"
 #include "targets/api/loop.h"
 #include "targets/api/node.h"

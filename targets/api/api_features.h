@@ -2,7 +2,7 @@
 #pragma once
 
 #include "checkers/history/api_call.h"
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "targets/api/target.h"
 
 namespace assay {

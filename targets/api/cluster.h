@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/history/disk_loss.h"
+#include "checkers/claims/disk_loss.h"
 #include "targets/api/link_delay.h"
 #include "targets/api/link_fault.h"
 #include "targets/api/message_rule.h"

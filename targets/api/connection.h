@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "checkers/history/time.h"
+#include "checkers/base/time.h"
 
 namespace assay {
 

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 
 namespace assay {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/history/claims.h"
-#include "checkers/history/consistency_model.h"
+#include "checkers/claims/claims.h"
+#include "checkers/claims/consistency_model.h"
 #include "checkers/history/txn_steps.h"
 
 namespace assay {

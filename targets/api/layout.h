@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/error.h"
-#include "checkers/history/time.h"
-#include "checkers/history/topology.h"
+#include "checkers/base/error.h"
+#include "checkers/base/time.h"
+#include "checkers/claims/topology.h"
 
 namespace assay {
 

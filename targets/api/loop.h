@@ -5,7 +5,7 @@
 
 #include <functional>
 
-#include "checkers/history/time.h"
+#include "checkers/base/time.h"
 
 namespace assay {
 

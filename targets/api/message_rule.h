@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/time.h"
+#include "checkers/base/time.h"
 
 namespace assay {
 

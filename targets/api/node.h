@@ -17,9 +17,9 @@
 #include <vector>
 
 #include "checkers/history/code_events.h"
-#include "checkers/history/disk_loss.h"
-#include "checkers/history/error.h"
-#include "checkers/history/time.h"
+#include "checkers/claims/disk_loss.h"
+#include "checkers/base/error.h"
+#include "checkers/base/time.h"
 #include "targets/api/file_view.h"
 #include "targets/api/link_delay.h"
 #include "targets/api/link_fault.h"

@@ -10,7 +10,7 @@
 #include <mutex>
 #include <vector>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/api/escaped_text.h"
 
 namespace assay {

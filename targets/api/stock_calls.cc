@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/api/guarded_transactions.h"
 
 namespace assay {

@@ -14,12 +14,12 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/history/claim_info.h"
-#include "checkers/history/error.h"
+#include "checkers/claims/claim_info.h"
+#include "checkers/base/error.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/op.h"
 #include "checkers/history/own_calls.h"
-#include "checkers/history/settings_reader.h"
+#include "checkers/base/settings_reader.h"
 #include "targets/api/abilities.h"
 #include "targets/api/loop.h"
 #include "targets/api/node.h"

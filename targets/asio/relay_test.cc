@@ -7,7 +7,7 @@
 #include <boost/asio/write.hpp>
 #include <optional>
 
-#include "targets/asio/testing_loop.h"
+#include "targets/testing/testing_loop.h"
 
 namespace assay {
 namespace {

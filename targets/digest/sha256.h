@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 
 struct evp_md_ctx_st;
 

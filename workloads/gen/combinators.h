@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "workloads/gen/generator.h"
 
 namespace assay::gen {

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/history/error.h"
-#include "checkers/history/rng.h"
+#include "checkers/base/error.h"
+#include "checkers/base/rng.h"
 
 namespace assay {
 

@@ -21,7 +21,7 @@
 #include <memory>
 #include <vector>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "checkers/history/op.h"
 
 namespace assay {

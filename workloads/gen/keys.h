@@ -17,7 +17,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "workloads/gen/generator.h"
 
 namespace assay::gen {

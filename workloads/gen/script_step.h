@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/error.h"
-#include "checkers/history/time.h"
-#include "checkers/history/value.h"
+#include "checkers/base/error.h"
+#include "checkers/base/time.h"
+#include "checkers/base/value.h"
 
 namespace assay {
 

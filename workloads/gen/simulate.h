@@ -6,7 +6,7 @@
 #include <functional>
 #include <vector>
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "workloads/gen/generator.h"
 
 namespace assay {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <queue>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/linearizable/direct/direct_part.h"
 #include "checkers/linearizable/value_numbers.h"
 

@@ -8,7 +8,7 @@
 #include <set>
 #include <unordered_map>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/linearizable/direct/direct_part.h"
 #include "checkers/linearizable/first_fit.h"
 

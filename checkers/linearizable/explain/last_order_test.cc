@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/check_model.h"
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/registry.h"
 
 namespace assay::linearizable {

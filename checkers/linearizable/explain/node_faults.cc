@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/history/fault_traits.h"
-#include "checkers/history/formatting.h"
+#include "checkers/claims/fault_traits.h"
+#include "checkers/base/formatting.h"
 #include "checkers/serving_node.h"
 #include "checkers/words.h"
 

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "checkers/facts.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/linearizable/register/judge.h"
 #include "checkers/planted/planted_errors.h"
 

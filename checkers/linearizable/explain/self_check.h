@@ -8,7 +8,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/history/history.h"
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "checkers/linearizable/register/key_history.h"
 #include "checkers/planted/planted_kind.h"
 

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "checkers/facts.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/test_history.h"
+#include "checkers/base/formatting.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/linearizable/linearizable.h"
 #include "checkers/linearizable/register/judge.h"
 #include "checkers/testing/oracles.h"

@@ -7,8 +7,8 @@
 #include <map>
 
 #include "checkers/facts.h"
-#include "checkers/history/rng.h"
-#include "checkers/history/test_history.h"
+#include "checkers/base/rng.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/registry.h"
 
 namespace assay::linearizable {

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "checkers/check_model.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/facts.h"
 #include "checkers/findings.h"
 #include "checkers/history/vocabulary.h"
@@ -146,7 +147,7 @@ void say_conventions(const History& history, const assay::Model& model, Verdict&
   assume("the initial value is " + header.initial.to_json());
   assume(header.null_read_is_value ? "a successful read of null is treated as a value"
                                    : "a successful read of null is ignored");
-  if (const std::string claim(read_claim(header)); claim != "linearizable") {
+  if (const std::string claim(claimed::read_level_name(header)); claim != "linearizable") {
     verdict.facts.emplace_back(fact::kNotClaimed, "linearizable reads are not claimed (" + claim +
                                                       "): read-only operations are not checked");
   }

@@ -4,7 +4,7 @@
 #include <numeric>
 #include <unordered_map>
 
-#include "checkers/history/claimed.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/models/registry.h"
 

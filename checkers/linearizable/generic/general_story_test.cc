@@ -1,8 +1,8 @@
 #include <gmock/gmock.h>
 
 #include "checkers/checker.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/test_history.h"
+#include "checkers/base/formatting.h"
+#include "checkers/testing/test_history.h"
 
 namespace assay::linearizable {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string>
 
-#include "checkers/history/claimed.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/history/failed_cas.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/linearizable/interner.h"

@@ -1,5 +1,5 @@
 // Generated API calls against the bundled store, which shares no code with the reference model.
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/e2e/sim/testing_simulation.h"
 
 namespace assay::e2e {

@@ -3,10 +3,10 @@
 #include <map>
 #include <set>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/testing/testing_paths.h"
 #include "harness/e2e/sim/testing_simulation.h"
-#include "results/json_lists.h"
+#include "results/files/json_lists.h"
 #include "targets/stores/raft/planted/catalog.h"
 
 namespace assay::e2e::assessment_test {

@@ -3,9 +3,9 @@
 
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/e2e/sim/testing_simulation.h"
-#include "results/json_lists.h"
+#include "results/files/json_lists.h"
 
 namespace assay::e2e {
 namespace {

@@ -1,7 +1,7 @@
 // What a new user types, and the way out that the answer shows.
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/e2e/sim/testing_simulation.h"
 
 namespace assay::e2e::command_line_test {

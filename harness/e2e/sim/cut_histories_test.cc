@@ -3,10 +3,10 @@
 #include <set>
 
 #include "checkers/checker.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/header_member.h"
-#include "checkers/history/rng.h"
-#include "checkers/history/test_history.h"
+#include "checkers/base/rng.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/history/unfinished.h"
 #include "checkers/models/registry.h"
 #include "harness/e2e/sim/testing_simulation.h"

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "checkers/cluster/partner_faults.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/e2e/sim/testing_simulation.h"
 

@@ -2,9 +2,9 @@
 #include <filesystem>
 #include <set>
 
-#include "checkers/history/json_text.h"
+#include "checkers/base/json_text.h"
 #include "harness/e2e/sim/testing_simulation.h"
-#include "results/schema.h"
+#include "results/files/schema.h"
 
 namespace assay::e2e {
 namespace {

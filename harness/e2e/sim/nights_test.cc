@@ -4,9 +4,9 @@
 #include <future>
 #include <regex>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/e2e/sim/testing_simulation.h"
-#include "results/json_lists.h"
+#include "results/files/json_lists.h"
 
 namespace assay::e2e::nights_test {
 namespace {

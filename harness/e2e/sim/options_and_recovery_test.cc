@@ -1,5 +1,5 @@
 // Repeated options, the recovery time and pacing, as a user meets them.
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/e2e/sim/testing_simulation.h"
 
 namespace assay::e2e::options_and_recovery_test {

@@ -2,7 +2,7 @@
 // and the checkers of a real run are used.
 #include <nlohmann/json.hpp>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
 #include "checkers/testing/testing_paths.h"

@@ -1,5 +1,5 @@
 // `assay check` on the records of home-made recorders.
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/testing/testing_paths.h"
 #include "harness/e2e/sim/testing_simulation.h"
 

@@ -2,11 +2,11 @@
 #include <csignal>
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
-#include "harness/checking.h"
+#include "checkers/base/formatting.h"
+#include "checkers/foreign/checking.h"
 #include "harness/e2e/sim/testing_simulation.h"
 #include "harness/suite/recording/records.h"
-#include "results/verdict_json.h"
+#include "results/stored/verdict_json.h"
 
 namespace assay::e2e::release_gate_test {
 namespace {

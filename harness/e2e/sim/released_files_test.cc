@@ -2,7 +2,7 @@
 #include <filesystem>
 #include <set>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/rules.h"
 #include "harness/e2e/sim/testing_simulation.h"
 

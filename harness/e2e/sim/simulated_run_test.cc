@@ -1,7 +1,7 @@
 // `assay run --backend sim`.
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/e2e/sim/testing_simulation.h"
 

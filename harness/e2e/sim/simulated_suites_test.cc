@@ -2,11 +2,11 @@
 #include <filesystem>
 #include <map>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "checkers/testing/testing_paths.h"
 #include "harness/e2e/sim/testing_simulation.h"
-#include "results/report/testing_chromium.h"
+#include "results/testing/testing_chromium.h"
 
 namespace assay::e2e {
 namespace {

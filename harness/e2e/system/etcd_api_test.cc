@@ -5,7 +5,7 @@
 
 #include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {

@@ -8,7 +8,7 @@
 #include <sstream>
 
 #include "harness/e2e/program.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {

@@ -7,11 +7,11 @@
 #include <fstream>
 #include <regex>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/e2e/program.h"
 #include "targets/backends/process/lab/lab.h"
 #include "targets/digest/sha256.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {

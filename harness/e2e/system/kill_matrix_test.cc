@@ -14,7 +14,7 @@
 #include <set>
 #include <thread>
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "harness/e2e/program.h"
 #include "targets/agent/process/send_signal.h"
 

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/e2e/program.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {

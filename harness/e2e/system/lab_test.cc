@@ -12,7 +12,7 @@
 #include "harness/e2e/program.h"
 #include "targets/agent/process/send_signal.h"
 #include "targets/backends/process/lab/lab.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {

@@ -5,11 +5,11 @@
 #include <filesystem>
 #include <map>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"
-#include "targets/backends/process/ssh/test_sshd.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/test_sshd.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {

@@ -4,8 +4,8 @@
 #include <fstream>
 
 #include "harness/e2e/program.h"
-#include "results/code_coverage.h"
-#include "targets/testing_prerequisites.h"
+#include "results/files/code_coverage.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "harness/e2e/program.h"
 #include "harness/e2e/system/testing_races.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {

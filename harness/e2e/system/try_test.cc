@@ -5,10 +5,10 @@
 #include <filesystem>
 #include <fstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {

@@ -4,8 +4,8 @@
 #include <filesystem>
 #include <sstream>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "harness/plan/describe.h"
 #include "harness/suite/calibrate/likely_runs.h"
 #include "harness/suite/calibrate/score_card.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/json_text.h"
+#include "checkers/base/json_text.h"
 #include "harness/suite/recording/records.h"
 
 namespace assay {

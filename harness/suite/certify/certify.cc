@@ -5,9 +5,9 @@
 #include <ctime>
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/json_text.h"
 #include "checkers/words.h"
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
@@ -18,12 +18,12 @@
 #include "harness/suite/planning/tracer_trials.h"
 #include "harness/suite/recording/records.h"
 #include "harness/suite/rounds.h"
-#include "results/files.h"
+#include "results/files/files.h"
 #include "results/report/certificate_lines.h"
 #include "results/report/markup.h"
 #include "results/report/report.h"
-#include "results/store.h"
-#include "results/unusual_lines.h"
+#include "results/stored/store.h"
+#include "results/report/unusual_lines.h"
 #include "targets/api/target.h"
 #include "targets/backends/process/ssh/shell_words.h"
 

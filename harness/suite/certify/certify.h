@@ -10,7 +10,7 @@
 #include "harness/suite/suite.h"
 #include "harness/console.h"
 #include "harness/suite/recording/suite_folder.h"
-#include "results/certificate.h"
+#include "results/assessment/certificate.h"
 
 namespace assay {
 

@@ -5,8 +5,8 @@
 #include <map>
 #include <set>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "checkers/words.h"
 #include "harness/plan/spec.h"
 #include "harness/suite/certify/store_programs.h"

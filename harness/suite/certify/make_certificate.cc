@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/recording/records.h"
 #include "harness/suite/planning/unmatched_names.h"

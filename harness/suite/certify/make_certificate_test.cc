@@ -6,7 +6,7 @@
 #include "checkers/testing/testing_paths.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/recording/records.h"
-#include "results/assessment/testing_evidence.h"
+#include "results/testing/testing_evidence.h"
 
 namespace assay {
 namespace {

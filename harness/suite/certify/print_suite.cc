@@ -1,8 +1,8 @@
 // `assay certify --plan`.
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/planning/priorities.h"
@@ -11,8 +11,8 @@
 #include "harness/suite/planning/unmatched_names.h"
 #include "harness/suite/recording/records.h"
 #include "harness/suite/rounds.h"
-#include "results/evidence_json.h"
-#include "results/json_lists.h"
+#include "results/stored/evidence_json.h"
+#include "results/files/json_lists.h"
 #include "results/report/document.h"
 #include "results/report/inventory_lines.h"
 #include "results/report/markup.h"

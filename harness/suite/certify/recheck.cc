@@ -3,15 +3,15 @@
 #include <algorithm>
 
 #include "checkers/cluster/harness_failure.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/own_calls.h"
-#include "harness/checking.h"
+#include "checkers/foreign/checking.h"
 #include "harness/plan/describe.h"
 #include "harness/plan/piped_program.h"
 #include "harness/suite/executing/executor.h"
 #include "harness/suite/recording/records.h"
 #include "harness/suite/recording/retention.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 
 namespace assay {
 namespace {

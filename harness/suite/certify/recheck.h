@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/suite/suite.h"
-#include "results/certificate.h"
+#include "results/assessment/certificate.h"
 
 namespace assay {
 

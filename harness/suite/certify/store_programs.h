@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "results/certificate.h"
+#include "results/assessment/certificate.h"
 
 namespace assay {
 

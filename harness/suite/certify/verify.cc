@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <set>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/rules.h"
 #include "checkers/words.h"
 #include "harness/plan/describe.h"
@@ -14,10 +14,10 @@
 #include "harness/suite/planning/allowed_gaps.h"
 #include "harness/suite/recording/records.h"
 #include "harness/suite/recording/seal.h"
-#include "results/json_lists.h"
+#include "results/files/json_lists.h"
 #include "results/report/certificate_lines.h"
 #include "results/report/markup.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 
 namespace assay {
 namespace {

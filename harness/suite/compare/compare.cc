@@ -2,15 +2,15 @@
 
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "harness/signal_flag.h"
 #include "harness/suite/compare/finished_runs.h"
 #include "harness/suite/executing/runner.h"
 #include "harness/suite/planning/probe.h"
 #include "harness/suite/recording/records.h"
 #include "results/report/markup.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 #include "targets/backends/process/ssh/shell_words.h"
 
 namespace assay {

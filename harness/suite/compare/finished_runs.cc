@@ -3,10 +3,10 @@
 #include <filesystem>
 #include <set>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
 #include "harness/suite/recording/records.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 
 namespace assay {
 namespace {

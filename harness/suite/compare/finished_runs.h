@@ -1,7 +1,7 @@
 // Reads finished runs for a comparison. The folders in the results are absolute.
 #pragma once
 
-#include "results/comparison.h"
+#include "results/measure/comparison.h"
 
 namespace assay {
 

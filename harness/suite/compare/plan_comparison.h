@@ -2,7 +2,7 @@
 #pragma once
 
 #include "harness/suite/suite.h"
-#include "results/comparison.h"
+#include "results/measure/comparison.h"
 #include "targets/api/target.h"
 
 namespace assay {

@@ -1,6 +1,6 @@
 #include "harness/suite/executing/attempt.h"
 
-#include "results/store.h"
+#include "results/stored/store.h"
 
 namespace assay {
 namespace {

@@ -10,7 +10,7 @@
 #include "harness/exit_code.h"
 #include "harness/plan/spec.h"
 #include "results/assessment/evidence.h"
-#include "results/known_failures.h"
+#include "results/files/known_failures.h"
 
 namespace assay {
 

@@ -3,14 +3,14 @@
 #include <filesystem>
 #include <ranges>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
-#include "harness/checking.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
+#include "checkers/foreign/checking.h"
 #include "harness/render.h"
 #include "harness/suite/executing/executor.h"
-#include "results/files.h"
-#include "results/json_lists.h"
-#include "results/requirement.h"
+#include "results/files/files.h"
+#include "results/files/json_lists.h"
+#include "results/measure/requirement.h"
 
 namespace assay {
 namespace {

@@ -11,7 +11,7 @@
 #include <csignal>
 #include <cstring>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/agent/process/child.h"
 #include "targets/agent/process/send_signal.h"
 #include "targets/digest/program_hash.h"

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/error.h"
-#include "checkers/history/time.h"
+#include "checkers/base/error.h"
+#include "checkers/base/time.h"
 
 namespace assay {
 

@@ -9,7 +9,7 @@
 #include <optional>
 #include <sstream>
 
-#include "checkers/history/settings_reader.h"
+#include "checkers/base/settings_reader.h"
 #include "harness/run/cpu_quota.h"
 
 namespace assay {

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "harness/signal_flag.h"
 #include "harness/suite/planning/probe.h"
 #include "harness/suite/recording/records.h"
-#include "results/files.h"
+#include "results/files/files.h"
 #include "targets/agent/files.h"
 
 namespace assay {

@@ -3,7 +3,7 @@
 
 #include "harness/suite/executing/slurm_executor.h"
 #include "harness/suite/suite.h"
-#include "results/certificate.h"
+#include "results/assessment/certificate.h"
 
 namespace assay {
 

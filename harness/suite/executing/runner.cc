@@ -6,11 +6,11 @@
 #include <set>
 
 #include "checkers/history/episode_lines.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/plan/deadline.h"
 #include "harness/suite/executing/machine_load.h"
 #include "nemesis/nemesis.h"
-#include "results/files.h"
+#include "results/files/files.h"
 #include "results/report/markup.h"
 
 namespace assay {

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/suite/executing/testing_executor.h"
+#include "harness/testing/testing_executor.h"
 
 namespace assay {
 namespace {

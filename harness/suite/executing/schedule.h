@@ -8,7 +8,7 @@
 #include <set>
 #include <vector>
 
-#include "checkers/history/time.h"
+#include "checkers/base/time.h"
 
 namespace assay {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/plan/deadline.h"
 #include "harness/signal_flag.h"
 #include "harness/suite/executing/attempt_command.h"

@@ -7,13 +7,13 @@
 #include <deque>
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/suite/executing/on_slurm.h"
 #include "harness/suite/executing/runner.h"
 #include "harness/suite/recording/records.h"
-#include "results/files.h"
-#include "results/store.h"
-#include "results/temp_folder.h"
+#include "results/files/files.h"
+#include "results/stored/store.h"
+#include "results/testing/temp_folder.h"
 #include "targets/backends/process/ssh/shell_words.h"
 
 namespace assay {

@@ -10,10 +10,10 @@
 #include <set>
 #include <sstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/plan/describe.h"
 #include "harness/suite/executing/attempt_command.h"
-#include "results/files.h"
+#include "results/files/files.h"
 
 namespace assay {
 namespace {

@@ -3,9 +3,9 @@
 #include <filesystem>
 #include <sstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/exit_code.h"
-#include "results/files.h"
+#include "results/files/files.h"
 #include "targets/backends/process/ssh/shell_words.h"
 
 namespace assay {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/time.h"
+#include "checkers/base/time.h"
 #include "harness/suite/executing/captured_process.h"
 
 namespace assay {

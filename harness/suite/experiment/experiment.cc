@@ -4,8 +4,8 @@
 #include <cctype>
 #include <cstdio>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
 #include "harness/plan/describe.h"

@@ -24,7 +24,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/history/time.h"
+#include "checkers/base/time.h"
 #include "harness/suite/executing/attempt.h"
 
 namespace assay {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/registry.h"
 #include "harness/plan/plan.h"
 

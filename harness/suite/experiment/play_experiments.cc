@@ -4,17 +4,17 @@
 #include <chrono>
 #include <ctime>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/json_text.h"
 #include "checkers/words.h"
 #include "harness/suite/experiment/quorum.h"
 #include "harness/suite/executing/runner.h"
-#include "results/files.h"
+#include "results/files/files.h"
 #include "results/report/markup.h"
 #include "results/report/matrix.h"
 #include "results/report/series.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 
 namespace assay {
 namespace {

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "checkers/history/history.h"
-#include "checkers/history/time.h"
-#include "checkers/history/value.h"
+#include "checkers/base/time.h"
+#include "checkers/base/value.h"
 #include "results/report/matrix.h"
 
 namespace assay {

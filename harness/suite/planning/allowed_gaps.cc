@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/unmatched_name.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/unmatched_name.h"
 #include "nemesis/selection.h"
 #include "results/assessment/reservations.h"
 #include "targets/api/target.h"

@@ -7,10 +7,10 @@
 #include <algorithm>
 #include <fstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/planning/priorities.h"
-#include "results/temp_folder.h"
+#include "results/testing/temp_folder.h"
 
 namespace assay::allowed_gaps_test {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "checkers/history/claims.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/option_role.h"
+#include "checkers/claims/claims.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/option_role.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/episodes.h"

@@ -3,16 +3,16 @@
 
 #include <fstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/suite/certify/certify.h"
-#include "harness/suite/executing/testing_executor.h"
+#include "harness/testing/testing_executor.h"
 #include "harness/suite/planning/probe.h"
 #include "harness/suite/planning/tracer_trials.h"
 #include "harness/suite/recording/records.h"
 #include "harness/suite/rounds.h"
 #include "nemesis/faults/ext4.h"
-#include "results/assessment/testing_evidence.h"
-#include "results/temp_folder.h"
+#include "results/testing/testing_evidence.h"
+#include "results/testing/temp_folder.h"
 
 namespace assay {
 namespace {

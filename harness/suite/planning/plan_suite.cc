@@ -2,8 +2,8 @@
 // for the items that those leave uncovered.
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/unmatched_name.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/unmatched_name.h"
 #include "checkers/words.h"
 #include "harness/plan/episodes.h"
 #include "harness/plan/items.h"

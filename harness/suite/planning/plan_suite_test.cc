@@ -4,12 +4,12 @@
 #include <fstream>
 #include <sstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/planning/priorities.h"
 #include "harness/suite/recording/records.h"
 #include "nemesis/nemesis.h"
-#include "results/temp_folder.h"
+#include "results/testing/temp_folder.h"
 
 namespace assay {
 namespace {

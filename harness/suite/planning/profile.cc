@@ -7,13 +7,13 @@
 #include <set>
 #include <sstream>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_schema.h"
-#include "checkers/history/json_text.h"
-#include "checkers/history/unmatched_name.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_schema.h"
+#include "checkers/base/json_text.h"
+#include "checkers/base/unmatched_name.h"
 #include "harness/suite/planning/profile_merge.h"
-#include "results/files.h"
-#include "results/json_lists.h"
+#include "results/files/files.h"
+#include "results/files/json_lists.h"
 #include "results/report/markup.h"
 #include "targets/api/target.h"
 #include "workloads/workload.h"

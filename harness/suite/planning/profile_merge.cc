@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "harness/suite/planning/profile.h"
-#include "results/json_lists.h"
+#include "results/files/json_lists.h"
 
 namespace assay {
 namespace {

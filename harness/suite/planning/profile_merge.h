@@ -1,7 +1,7 @@
 // Resolves a profile's "extends" into one document that stands alone.
 #pragma once
 
-#include "checkers/history/value.h"
+#include "checkers/base/value.h"
 
 namespace assay {
 

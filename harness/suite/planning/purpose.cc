@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "checkers/history/claims.h"
-#include "checkers/history/formatting.h"
+#include "checkers/claims/claims.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/episodes.h"
-#include "results/json_lists.h"
+#include "results/files/json_lists.h"
 
 namespace assay {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 
 namespace assay {
 namespace {

@@ -5,13 +5,13 @@
 #include <filesystem>
 #include <regex>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "checkers/testing/testing_paths.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/certify/certify.h"
-#include "results/files.h"
-#include "results/temp_folder.h"
+#include "results/files/files.h"
+#include "results/testing/temp_folder.h"
 
 namespace assay {
 namespace {

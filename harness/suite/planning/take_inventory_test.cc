@@ -4,13 +4,13 @@
 
 #include <fstream>
 
-#include "checkers/history/claim_info.h"
-#include "checkers/history/json_text.h"
-#include "checkers/history/rng.h"
+#include "checkers/claims/claim_info.h"
+#include "checkers/base/json_text.h"
+#include "checkers/base/rng.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/planning/priorities.h"
-#include "harness/suite/planning/testing_property.h"
-#include "results/temp_folder.h"
+#include "harness/testing/testing_property.h"
+#include "results/testing/temp_folder.h"
 #include "targets/adapters/exec/description.h"
 #include "targets/adapters/exec/description_schema.h"
 

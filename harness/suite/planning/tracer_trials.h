@@ -8,7 +8,7 @@
 #include <set>
 
 #include "harness/suite/suite.h"
-#include "results/certificate.h"
+#include "results/assessment/certificate.h"
 
 namespace assay {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/unmatched_name.h"
+#include "checkers/base/unmatched_name.h"
 #include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/triage.h"
 

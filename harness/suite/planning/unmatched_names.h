@@ -2,7 +2,7 @@
 #pragma once
 
 #include "harness/suite/suite.h"
-#include "results/known_failures.h"
+#include "results/files/known_failures.h"
 
 namespace assay {
 

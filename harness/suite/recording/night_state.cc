@@ -4,14 +4,14 @@
 #include <boost/crc.hpp>
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "harness/suite/planning/purpose.h"
-#include "results/files.h"
+#include "results/files/files.h"
 #include "results/report/markup.h"
-#include "results/schema.h"
-#include "results/store.h"
-#include "results/stored_forms.h"
+#include "results/files/schema.h"
+#include "results/stored/store.h"
+#include "results/stored/stored_forms.h"
 
 namespace assay {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "checkers/history/history_io.h"
 #include "checkers/planted/planted_errors.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 #include "workloads/workload.h"
 
 namespace assay {

@@ -4,7 +4,7 @@
 #include <set>
 #include <string>
 
-#include "results/certificate.h"
+#include "results/assessment/certificate.h"
 
 namespace assay {
 

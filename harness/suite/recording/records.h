@@ -8,8 +8,8 @@
 
 #include "harness/console.h"
 #include "harness/suite/suite.h"
-#include "results/certificate.h"
-#include "results/files.h"
+#include "results/assessment/certificate.h"
+#include "results/files/files.h"
 
 namespace assay {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/words.h"
 #include "results/assessment/assess.h"
 #include "results/report/markup.h"

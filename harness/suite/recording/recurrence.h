@@ -9,7 +9,7 @@
 
 #include "harness/suite/executing/runner.h"
 #include "results/assessment/tally.h"
-#include "results/known_failures.h"
+#include "results/files/known_failures.h"
 
 namespace assay {
 

@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "checkers/history/rng.h"
-#include "harness/suite/executing/testing_executor.h"
+#include "checkers/base/rng.h"
+#include "harness/testing/testing_executor.h"
 
 namespace assay::recurrence_test {
 namespace {

@@ -1,7 +1,7 @@
 // The stored form of a request: certify.json.
 #include "harness/suite/recording/records.h"
-#include "results/schema.h"
-#include "results/stored_forms.h"
+#include "results/files/schema.h"
+#include "results/stored/stored_forms.h"
 #include "targets/digest/sha256.h"
 
 namespace assay {

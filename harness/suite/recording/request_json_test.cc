@@ -1,8 +1,8 @@
 #include <gtest/gtest.h>
 
-#include "checkers/history/json_text.h"
+#include "checkers/base/json_text.h"
 #include "harness/suite/recording/records.h"
-#include "results/schema.h"
+#include "results/files/schema.h"
 #include "targets/digest/sha256.h"
 
 namespace assay {

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/words.h"
 #include "harness/suite/executing/attempt.h"
-#include "results/files.h"
-#include "results/store.h"
+#include "results/files/files.h"
+#include "results/stored/store.h"
 #include "targets/agent/files.h"
 
 namespace assay {

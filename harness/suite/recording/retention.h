@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "results/certificate.h"
+#include "results/assessment/certificate.h"
 
 namespace assay {
 

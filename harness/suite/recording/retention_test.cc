@@ -3,9 +3,9 @@
 #include <gtest/gtest.h>
 
 #include "harness/plan/describe.h"
-#include "results/files.h"
-#include "results/store.h"
-#include "results/temp_folder.h"
+#include "results/files/files.h"
+#include "results/stored/store.h"
+#include "results/testing/temp_folder.h"
 
 namespace assay {
 namespace {

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "harness/plan/describe.h"
-#include "results/files.h"
+#include "results/files/files.h"
 #include "results/report/certificate_lines.h"
-#include "results/text_map.h"
+#include "results/files/text_map.h"
 
 namespace assay {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "results/certificate.h"
+#include "results/assessment/certificate.h"
 
 namespace assay {
 

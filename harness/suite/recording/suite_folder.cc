@@ -4,14 +4,14 @@
 #include <filesystem>
 #include <utility>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "harness/plan/settings.h"
 #include "harness/signal_flag.h"
 #include "harness/suite/executing/on_slurm.h"
 #include "harness/suite/planning/probe.h"
 #include "harness/suite/recording/records.h"
-#include "results/store.h"
+#include "results/stored/store.h"
 #include "targets/api/secrets.h"
 
 namespace assay {

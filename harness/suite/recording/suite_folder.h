@@ -17,8 +17,8 @@
 #include "harness/suite/executing/slurm_queue.h"
 #include "harness/suite/recording/retention.h"
 #include "harness/suite/suite.h"
-#include "results/files.h"
-#include "results/known_failures.h"
+#include "results/files/files.h"
+#include "results/files/known_failures.h"
 
 namespace assay {
 

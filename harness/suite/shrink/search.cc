@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/rng.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/rng.h"
 #include "harness/plan/plan.h"
 #include "nemesis/faults/thread_stall.h"
 #include "results/report/markup.h"

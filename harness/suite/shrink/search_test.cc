@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "checkers/history/test_history.h"
-#include "harness/suite/executing/testing_executor.h"
+#include "checkers/testing/test_history.h"
+#include "harness/testing/testing_executor.h"
 
 namespace assay {
 namespace {

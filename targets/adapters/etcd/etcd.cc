@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "checkers/history/claims.h"
-#include "checkers/history/option_role.h"
-#include "checkers/history/rng.h"
+#include "checkers/claims/claims.h"
+#include "checkers/base/option_role.h"
+#include "checkers/base/rng.h"
 #include "targets/adapters/kv/kv_client.h"
 #include "targets/adapters/etcd/etcd_access.h"
 #include "targets/adapters/etcd/etcd_actions.h"

@@ -1,6 +1,6 @@
 #include "targets/adapters/etcd/etcd_access.h"
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/adapters/exec/endpoints.h"
 #include "targets/encoding/base64.h"
 

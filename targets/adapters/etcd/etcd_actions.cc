@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/adapters/look_up.h"
 #include "targets/adapters/operator_action.h"
 

@@ -1,7 +1,7 @@
 // What an operator does to etcd: leadership transfer, defragmentation and backups.
 #pragma once
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "targets/adapters/etcd/etcd_admin.h"
 
 namespace assay {

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "targets/asio/testing_loop.h"
+#include "targets/testing/testing_loop.h"
 #include "targets/stores/kv/http/http_server.h"
 
 namespace assay {

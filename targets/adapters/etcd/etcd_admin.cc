@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/adapters/kv/kv_client.h"
 #include "targets/stores/kv/http/json_node.h"
 

@@ -1,6 +1,6 @@
 #include "targets/adapters/etcd/etcd_membership.h"
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 
 namespace assay {
 namespace {

@@ -9,7 +9,7 @@
 #include <fstream>
 #include <set>
 
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 
 namespace assay {
 namespace {

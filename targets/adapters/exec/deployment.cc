@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <set>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/adapters/exec/daemon_faults.h"
 #include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/placeholders.h"

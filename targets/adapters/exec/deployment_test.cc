@@ -3,14 +3,14 @@
 
 #include <fstream>
 
-#include "checkers/history/claims.h"
-#include "checkers/history/json_text.h"
+#include "checkers/claims/claims.h"
+#include "checkers/base/json_text.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/testing/testing_paths.h"
 #include "targets/adapters/exec/exec_target.h"
 #include "targets/adapters/exec/running_cluster.h"
 #include "targets/agent/process/child.h"
-#include "targets/agent/test_support.h"
+#include "targets/testing/test_support.h"
 
 namespace assay::exec {
 namespace {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
-#include "checkers/history/claims.h"
-#include "checkers/history/consistency_model.h"
-#include "checkers/history/formatting.h"
+#include "checkers/claims/claims.h"
+#include "checkers/claims/consistency_model.h"
+#include "checkers/base/formatting.h"
 
 namespace assay::exec {
 

@@ -2,7 +2,7 @@
 // description's schema.
 #pragma once
 
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "targets/api/target.h"
 
 namespace assay::exec {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/topology.h"
+#include "checkers/claims/topology.h"
 
 namespace assay::exec {
 

@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "targets/adapters/exec/exec_target.h"
 
 namespace assay::exec {

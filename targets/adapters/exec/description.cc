@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "checkers/history/claim_info.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_schema.h"
-#include "checkers/history/json_text.h"
+#include "checkers/claims/claim_info.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_schema.h"
+#include "checkers/base/json_text.h"
 #include "targets/adapters/exec/described_groups.h"
 #include "targets/adapters/exec/description_reader.h"
 #include "targets/adapters/exec/description_schema.h"

@@ -19,8 +19,8 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/claims.h"
-#include "checkers/history/fault_traits.h"
+#include "checkers/claims/claims.h"
+#include "checkers/claims/fault_traits.h"
 #include "targets/adapters/exec/client_protocol.h"
 #include "targets/adapters/exec/daemon_group.h"
 #include "targets/adapters/exec/protocol.h"

@@ -5,9 +5,9 @@
 #include <fstream>
 #include <sstream>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_schema.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_schema.h"
+#include "checkers/base/json_text.h"
 #include "targets/adapters/exec/placeholders.h"
 
 namespace assay::exec {

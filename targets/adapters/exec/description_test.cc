@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/history/option_role.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/option_role.h"
+#include "checkers/base/json_text.h"
 #include "targets/adapters/exec/description_schema.h"
 
 namespace assay::exec {

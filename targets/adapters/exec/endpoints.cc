@@ -9,7 +9,7 @@
 #include <charconv>
 #include <sstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 
 namespace assay::exec {
 namespace {

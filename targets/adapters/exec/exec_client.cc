@@ -1,6 +1,6 @@
 #include "targets/adapters/exec/exec_client.h"
 
-#include "checkers/history/routing.h"
+#include "checkers/claims/routing.h"
 #include "targets/asio/asio_loop.h"
 
 namespace assay::exec {

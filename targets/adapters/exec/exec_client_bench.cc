@@ -5,8 +5,8 @@
 
 #include <filesystem>
 
-#include "targets/asio/testing_loop.h"
-#include "targets/adapters/driver_cost.h"
+#include "targets/testing/testing_loop.h"
+#include "targets/testing/driver_cost.h"
 #include "targets/adapters/exec/exec_client.h"
 
 namespace assay::exec {

@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "targets/asio/testing_loop.h"
+#include "targets/testing/testing_loop.h"
 
 namespace assay::exec {
 namespace {

@@ -12,15 +12,15 @@
 #include <utility>
 
 #include "checkers/history/api_call.h"
-#include "checkers/history/claims.h"
-#include "checkers/history/json_text.h"
+#include "checkers/claims/claims.h"
+#include "checkers/base/json_text.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/exec/described_groups.h"
 #include "targets/adapters/exec/grouped_target.h"
 #include "targets/adapters/log_findings.h"
 #include "targets/asio/asio_loop.h"
 #include "targets/adapters/exec/deployment.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/described_membership.h"
 #include "targets/adapters/exec/endpoints.h"

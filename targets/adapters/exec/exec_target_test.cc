@@ -6,7 +6,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <filesystem>
 
-#include "targets/asio/testing_loop.h"
+#include "targets/testing/testing_loop.h"
 
 namespace assay::exec {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "targets/adapters/exec/deployment.h"
 
 namespace assay::exec {

@@ -1,6 +1,6 @@
 #include "targets/adapters/exec/number_options.h"
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 
 namespace assay::exec {
 

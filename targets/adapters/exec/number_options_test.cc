@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/adapters/exec/exec_target.h"
 
 namespace assay::exec::number_options_test {

@@ -1,6 +1,6 @@
 #include "targets/adapters/exec/open_requests.h"
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 
 namespace assay::exec {
 

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/rng.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/rng.h"
 
 namespace assay::exec {
 namespace {

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "targets/api/loop.h"
 #include "targets/agent/process/child.h"
 

@@ -6,11 +6,11 @@
 
 #include "checkers/history/api_call.h"
 #include "checkers/history/fill_records.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/own_calls.h"
-#include "checkers/history/routing.h"
+#include "checkers/claims/routing.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "checkers/history/op.h"
 
 namespace assay::exec {

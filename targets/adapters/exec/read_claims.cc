@@ -2,10 +2,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "checkers/history/claim_info.h"
-#include "checkers/history/formatting.h"
+#include "checkers/claims/claim_info.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/message_calls.h"
-#include "checkers/history/option_role.h"
+#include "checkers/base/option_role.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/description_reader.h"

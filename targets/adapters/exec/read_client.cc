@@ -3,7 +3,7 @@
 
 #include "checkers/history/api_call.h"
 #include "checkers/history/fill_records.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/exec/description_reader.h"

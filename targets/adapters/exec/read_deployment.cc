@@ -4,8 +4,8 @@
 #include <set>
 
 #include "checkers/history/finding_kinds.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/unmatched_name.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/unmatched_name.h"
 #include "targets/adapters/exec/description_reader.h"
 #include "targets/adapters/store_version.h"
 

@@ -6,7 +6,7 @@
 #include <cstring>
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/adapters/suite_memo.h"
 #include "targets/agent/process/child.h"
 

@@ -3,7 +3,7 @@
 #include <random>
 
 #include "checkers/history/fill_records.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/vocabulary.h"
 

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "targets/adapters/exec/exec_client.h"
-#include "targets/asio/testing_loop.h"
+#include "targets/testing/testing_loop.h"
 
 namespace assay::exec {
 namespace {

@@ -2,7 +2,7 @@
 // Errors say how the program broke the protocol.
 #pragma once
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "checkers/history/watch_value.h"
 
 namespace assay::exec {

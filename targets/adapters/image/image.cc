@@ -4,8 +4,8 @@
 
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "targets/adapters/image/image_cache.h"
 #include "targets/adapters/suite_memo.h"
 #include "targets/agent/files.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "targets/api/file_view.h"
 
 namespace assay {

@@ -7,8 +7,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/json_text.h"
 #include "targets/adapters/image/image_files.h"
 #include "targets/adapters/image/plain_archive.h"
 #include "targets/agent/fd.h"

@@ -10,8 +10,8 @@
 #include <sstream>
 #include <utility>
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/settings_reader.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/settings_reader.h"
 #include "targets/agent/files.h"
 #include "targets/digest/sha256.h"
 

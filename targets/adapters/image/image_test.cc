@@ -3,7 +3,7 @@
 
 #include "targets/adapters/image/image_files.h"
 #include "targets/adapters/image/image_source.h"
-#include "targets/agent/test_support.h"
+#include "targets/testing/test_support.h"
 
 namespace assay {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/adapters/image/image_cache.h"
 #include "targets/agent/files.h"
 #include "targets/agent/process/child.h"

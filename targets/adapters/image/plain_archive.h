@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "targets/agent/fd.h"
 
 namespace assay {

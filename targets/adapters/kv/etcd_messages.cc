@@ -10,9 +10,9 @@
 #include <map>
 #include <memory>
 
-#include "checkers/history/error.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/value.h"
+#include "checkers/base/error.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/value.h"
 #include "targets/encoding/base64.h"
 #include "targets/stores/kv/http/json_node.h"
 

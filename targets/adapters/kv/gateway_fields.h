@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "checkers/history/settings_reader.h"
+#include "checkers/base/settings_reader.h"
 #include "targets/encoding/base64.h"
 #include "targets/stores/kv/http/json_node.h"
 

@@ -19,7 +19,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "targets/api/layout.h"
 
 namespace assay {

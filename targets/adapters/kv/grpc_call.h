@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "checkers/history/time.h"
+#include "checkers/base/time.h"
 #include "targets/adapters/kv/tls_client.h"
 
 namespace boost::asio {

@@ -1,7 +1,7 @@
 #include "targets/adapters/kv/grpc_transport.h"
 
-#include "checkers/history/formatting.h"
-#include "checkers/history/value.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/value.h"
 #include "targets/adapters/kv/etcd_messages.h"
 #include "targets/stores/kv/http/error_table.h"
 

@@ -6,7 +6,7 @@
 
 #include "targets/adapters/kv/etcd_messages.h"
 #include "targets/adapters/kv/kv_client.h"
-#include "targets/asio/testing_loop.h"
+#include "targets/testing/testing_loop.h"
 
 namespace assay {
 namespace {

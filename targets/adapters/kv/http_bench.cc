@@ -9,8 +9,8 @@
 #include <csignal>
 
 #include "targets/agent/process/send_signal.h"
-#include "targets/asio/testing_loop.h"
-#include "targets/adapters/driver_cost.h"
+#include "targets/testing/testing_loop.h"
+#include "targets/testing/driver_cost.h"
 #include "targets/stores/kv/http/http_front.h"
 #include "targets/stores/kv/http/http_server.h"
 #include "targets/adapters/kv/kv_client.h"

@@ -3,7 +3,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/adapters/kv/gateway_fields.h"
 
 namespace assay {

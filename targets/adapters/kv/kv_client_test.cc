@@ -5,10 +5,10 @@
 #include <optional>
 
 #include "checkers/history/history_io.h"
-#include "targets/asio/testing_loop.h"
+#include "targets/testing/testing_loop.h"
 #include "targets/stores/kv/http/error_table.h"
 #include "targets/stores/kv/http/http_server.h"
-#include "targets/stores/kv/http/testing_gateway.h"
+#include "targets/testing/testing_gateway.h"
 #include "targets/adapters/kv/value_guards.h"
 #include "targets/api/virtual_loop.h"
 

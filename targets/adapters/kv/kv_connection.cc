@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/adapters/kv/grpc_transport.h"
 #include "targets/asio/asio_loop.h"
 #include "targets/stores/kv/http/json_node.h"

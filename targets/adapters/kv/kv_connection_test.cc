@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
-#include "checkers/history/test_history.h"
+#include "checkers/testing/test_history.h"
 #include "targets/adapters/kv/kv_client.h"
-#include "targets/asio/testing_loop.h"
+#include "targets/testing/testing_loop.h"
 #include "targets/stores/kv/http/http_server.h"
 
 namespace assay {

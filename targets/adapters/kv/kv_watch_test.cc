@@ -5,8 +5,8 @@
 #include <optional>
 
 #include "checkers/history/history_io.h"
-#include "targets/asio/testing_loop.h"
-#include "targets/stores/kv/http/testing_gateway.h"
+#include "targets/testing/testing_loop.h"
+#include "targets/testing/testing_gateway.h"
 #include "targets/stores/kv/http/watch_streams.h"
 
 namespace assay {

@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <system_error>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 
 namespace assay {
 namespace {

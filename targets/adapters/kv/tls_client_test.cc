@@ -6,8 +6,8 @@
 
 #include <array>
 
-#include "targets/agent/test_support.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/test_support.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::tls_client_test {
 namespace {

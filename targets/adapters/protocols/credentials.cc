@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <fstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/api/secrets.h"
 
 namespace assay {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/settings_reader.h"
+#include "checkers/base/settings_reader.h"
 #include "targets/adapters/kv/tls_client.h"
 
 namespace assay {

@@ -6,7 +6,7 @@
 #include <regex>
 
 #include "checkers/history/fill_records.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/exec/program_connector.h"
 #include "targets/adapters/exec/required_files.h"

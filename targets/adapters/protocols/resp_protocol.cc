@@ -1,4 +1,4 @@
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/adapters/protocols/protocols.h"
 #include "targets/adapters/redis/redis_client.h"
 #include "targets/adapters/redis/redis_members.h"

@@ -1,7 +1,7 @@
 #include "targets/adapters/redis/redis_client.h"
 
 #include "checkers/history/history_io.h"
-#include "checkers/history/routing.h"
+#include "checkers/claims/routing.h"
 #include "targets/asio/asio_loop.h"
 
 namespace assay {

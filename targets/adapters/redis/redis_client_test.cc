@@ -10,7 +10,7 @@
 #include <deque>
 #include <optional>
 
-#include "targets/asio/testing_loop.h"
+#include "targets/testing/testing_loop.h"
 #include "targets/api/virtual_loop.h"
 
 namespace assay {

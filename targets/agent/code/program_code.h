@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "targets/agent/code/function_name.h"
 
 namespace assay::agent {

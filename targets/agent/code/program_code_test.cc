@@ -2,13 +2,13 @@
 
 #include <gmock/gmock.h>
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "checkers/testing/testing_paths.h"
 #include "targets/agent/code/uncalled.h"
 #include "targets/agent/process/child.h"
-#include "targets/agent/test_support.h"
+#include "targets/testing/test_support.h"
 #include "targets/agent/trace/lock_sites.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::agent {
 namespace {

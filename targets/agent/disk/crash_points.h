@@ -13,7 +13,7 @@
 #include <string>
 #include <string_view>
 
-#include "checkers/history/time.h"
+#include "checkers/base/time.h"
 
 namespace assay::agent {
 

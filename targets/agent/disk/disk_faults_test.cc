@@ -8,12 +8,12 @@
 
 #include <filesystem>
 
-#include "targets/agent/agent_under_test.h"
+#include "targets/testing/agent_under_test.h"
 #include "targets/agent/disk/disk_mount.h"
 #include "targets/agent/disk/disk_program.h"
 #include "targets/agent/process/proc_fs.h"
 #include "targets/agent/process/send_signal.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::agent {
 namespace {

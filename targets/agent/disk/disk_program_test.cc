@@ -24,9 +24,9 @@
 
 #include "targets/agent/disk/file_system.h"
 #include "targets/agent/fd.h"
-#include "targets/agent/test_support.h"
+#include "targets/testing/test_support.h"
 #include "targets/agent/trace/tracer_link.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::agent {
 namespace {

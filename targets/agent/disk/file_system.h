@@ -10,7 +10,7 @@
 #include <memory>
 #include <string>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 
 namespace assay::agent {
 

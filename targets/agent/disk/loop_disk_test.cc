@@ -9,8 +9,8 @@
 #include <thread>
 
 #include "targets/agent/files.h"
-#include "targets/agent/test_support.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/test_support.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::agent {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "targets/agent/agent_under_test.h"
+#include "targets/testing/agent_under_test.h"
 
 namespace assay::agent {
 namespace {

@@ -21,7 +21,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "targets/agent/fd.h"
 
 namespace assay::agent {

@@ -7,8 +7,8 @@
 
 #include "targets/agent/disk/faulty_disk.h"
 #include "targets/agent/disk/loop_disk.h"
-#include "targets/agent/test_support.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/test_support.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::agent {
 namespace {

@@ -13,7 +13,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 
 namespace assay::agent {
 namespace {

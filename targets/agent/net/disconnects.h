@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/error.h"
-#include "checkers/history/time.h"
+#include "checkers/base/error.h"
+#include "checkers/base/time.h"
 #include "targets/agent/host_slot.h"
 #include "targets/agent/poll_loop.h"
 

@@ -18,7 +18,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "targets/agent/host_slot.h"
 #include "targets/api/link_fault.h"
 

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "targets/api/file_view.h"
 
 namespace assay::agent {

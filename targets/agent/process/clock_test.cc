@@ -5,10 +5,10 @@
 #include <atomic>
 #include <thread>
 
-#include "targets/agent/agent_under_test.h"
+#include "targets/testing/agent_under_test.h"
 #include "targets/agent/protocol.h"
 #include "targets/api/skewed_clock.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::agent {
 namespace {

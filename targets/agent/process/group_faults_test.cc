@@ -1,12 +1,12 @@
 // Faults by control group bite, as /proc and the groups' own files show, and leave nothing behind.
 #include <signal.h>
 
-#include "targets/agent/agent_under_test.h"
+#include "targets/testing/agent_under_test.h"
 #include "targets/agent/process/control_group.h"
 #include "targets/agent/process/proc_fs.h"
 #include "targets/agent/process/send_signal.h"
 #include "targets/agent/protocol.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::agent {
 namespace {

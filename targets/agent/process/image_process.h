@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "targets/agent/process/account.h"
 #include "targets/agent/process/child.h"
 

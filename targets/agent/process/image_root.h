@@ -1,7 +1,7 @@
 // The root file system of an image (image_roots.h).
 #pragma once
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "targets/api/file_view.h"
 
 namespace assay::agent {

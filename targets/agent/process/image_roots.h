@@ -8,7 +8,7 @@
 #include <map>
 #include <string>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "targets/agent/fd.h"
 #include "targets/agent/process/child.h"
 #include "targets/api/file_view.h"

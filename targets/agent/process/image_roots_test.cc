@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "targets/agent/test_support.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/test_support.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::agent {
 namespace {

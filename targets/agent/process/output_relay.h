@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "targets/agent/fd.h"
 #include "targets/agent/poll_loop.h"
 #include "targets/agent/process/child.h"

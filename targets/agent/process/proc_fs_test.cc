@@ -11,7 +11,7 @@
 #include <thread>
 
 #include "targets/agent/process/send_signal.h"
-#include "targets/agent/test_support.h"
+#include "targets/testing/test_support.h"
 
 namespace assay::agent {
 namespace {

@@ -4,8 +4,8 @@
 // thus nearly always set, and busy ones cost little. Each sort has its own share of the time. Pure.
 #pragma once
 
-#include "checkers/history/rng.h"
-#include "checkers/history/time.h"
+#include "checkers/base/rng.h"
+#include "checkers/base/time.h"
 
 namespace assay::agent {
 

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "targets/agent/fd.h"
 #include "targets/agent/poll_loop.h"
 #include "targets/agent/trace/registers.h"

@@ -16,7 +16,7 @@
 
 #include <sys/types.h>
 
-#include "checkers/history/time.h"
+#include "checkers/base/time.h"
 
 namespace assay::agent {
 

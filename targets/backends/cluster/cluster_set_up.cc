@@ -1,5 +1,5 @@
 // The first start of a cluster.
-#include "checkers/history/claims.h"
+#include "checkers/claims/claims.h"
 #include "targets/backends/cluster/cluster_state.h"
 #include "targets/digest/program_hash.h"
 

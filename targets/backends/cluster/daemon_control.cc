@@ -1,5 +1,5 @@
 // Starts, kills and pauses daemons.
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/agent/files.h"
 #include "targets/backends/cluster/cluster_state.h"
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "checkers/history/action_calls.h"
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/api/learner_membership.h"
 
 namespace assay {

@@ -4,7 +4,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 
 namespace assay {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 
 namespace assay {
 namespace {

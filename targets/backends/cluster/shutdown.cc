@@ -1,5 +1,5 @@
 // The orderly end of a daemon, for a restart or an upgrade.
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/backends/cluster/cluster_state.h"
 
 namespace assay {

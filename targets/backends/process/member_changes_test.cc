@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "targets/api/learner_membership.h"
-#include "targets/backends/process/scripted_cluster.h"
+#include "targets/testing/scripted_cluster.h"
 
 namespace assay {
 namespace {

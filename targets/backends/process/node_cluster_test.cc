@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 #include <signal.h>
 
-#include "targets/backends/process/scripted_cluster.h"
+#include "targets/testing/scripted_cluster.h"
 
 namespace assay {
 namespace {

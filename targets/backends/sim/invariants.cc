@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/stores/kv/service/hash.h"
 
 namespace assay::raft {

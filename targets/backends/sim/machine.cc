@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <csignal>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/backends/sim/network.h"
 
 namespace assay::sim {

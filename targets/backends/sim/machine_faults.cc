@@ -1,7 +1,7 @@
 // The node faults of a simulated machine. They take the settings of the agent's.
 #include <csignal>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/backends/sim/machine.h"
 

@@ -1,5 +1,5 @@
 // assay-naive on a simulated machine.
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/backends/sim/machine.h"
 #include "targets/backends/sim/program.h"
 #include "targets/stores/naive/server/naive_daemon.h"

@@ -1,5 +1,5 @@
 // assay-raft on a simulated machine, with its invariants checked.
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/backends/sim/machine.h"
 #include "targets/backends/sim/program.h"

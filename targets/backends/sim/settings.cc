@@ -1,6 +1,6 @@
 #include "targets/backends/sim/settings.h"
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 
 namespace assay::sim {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "targets/api/target.h"
 #include "targets/backends/sim/invariants.h"
 #include "targets/backends/sim/settings.h"

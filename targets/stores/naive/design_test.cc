@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "targets/stores/kv/http/error_table.h"
-#include "targets/stores/naive/testing_cluster.h"
+#include "targets/testing/naive_cluster.h"
 
 namespace assay::naive {
 namespace {

@@ -11,10 +11,10 @@
 #include "targets/agent/process/child.h"
 #include "targets/agent/process/proc_fs.h"
 #include "targets/agent/process/send_signal.h"
-#include "targets/agent/test_support.h"
+#include "targets/testing/test_support.h"
 #include "targets/backends/process/ssh/hosts.h"
 #include "targets/backends/process/lab/net_namespace.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay {
 namespace {

@@ -15,10 +15,10 @@
 
 #include "checkers/testing/testing_paths.h"
 #include "targets/agent/process/send_signal.h"
-#include "targets/asio/testing_loop.h"
+#include "targets/testing/testing_loop.h"
 #include "targets/agent/process/proc_fs.h"
 #include "targets/agent/protocol.h"
-#include "targets/agent/test_support.h"
+#include "targets/testing/test_support.h"
 #include "targets/backends/process/links.h"
 #include "targets/backends/process/local/private_net.h"
 

@@ -21,7 +21,7 @@
 
 #include <string>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 
 namespace assay {
 

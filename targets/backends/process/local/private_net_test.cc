@@ -19,7 +19,7 @@
 #include "targets/agent/process/child.h"
 #include "targets/agent/process/proc_fs.h"
 #include "targets/agent/process/send_signal.h"
-#include "targets/agent/test_support.h"
+#include "targets/testing/test_support.h"
 
 namespace assay {
 namespace {

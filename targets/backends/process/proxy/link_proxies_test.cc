@@ -7,7 +7,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/write.hpp>
 
-#include "targets/asio/testing_loop.h"
+#include "targets/testing/testing_loop.h"
 
 namespace assay {
 namespace {

@@ -13,7 +13,7 @@
 #include <optional>
 #include <string>
 
-#include "checkers/history/rng.h"
+#include "checkers/base/rng.h"
 #include "targets/api/link_delay.h"
 #include "targets/api/loop.h"
 

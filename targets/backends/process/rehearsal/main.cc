@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "targets/asio/testing_loop.h"
+#include "targets/testing/testing_loop.h"
 #include "targets/backends/process/links.h"
 #include "targets/backends/process/local/local_node.h"
 #include "targets/backends/process/local/private_net.h"

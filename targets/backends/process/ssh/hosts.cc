@@ -13,8 +13,8 @@
 #include <set>
 #include <sstream>
 
-#include "checkers/history/json_schema.h"
-#include "checkers/history/json_text.h"
+#include "checkers/base/json_schema.h"
+#include "checkers/base/json_text.h"
 #include "targets/backends/process/ssh/openssh.h"
 
 namespace assay {

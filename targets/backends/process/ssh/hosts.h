@@ -15,8 +15,8 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/error.h"
-#include "checkers/history/time.h"
+#include "checkers/base/error.h"
+#include "checkers/base/time.h"
 
 namespace assay {
 

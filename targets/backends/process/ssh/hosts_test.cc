@@ -4,9 +4,9 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
-#include "checkers/history/json_schema.h"
-#include "checkers/history/json_text.h"
-#include "targets/agent/test_support.h"
+#include "checkers/base/json_schema.h"
+#include "checkers/base/json_text.h"
+#include "targets/testing/test_support.h"
 #include "targets/backends/process/ssh/shell_words.h"
 
 namespace assay {

@@ -9,7 +9,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/backends/process/ssh/shell_words.h"
 #include "targets/encoding/base64.h"
 

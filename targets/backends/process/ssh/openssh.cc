@@ -4,7 +4,7 @@
 #include <map>
 #include <sstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/agent/process/child.h"
 
 namespace assay {

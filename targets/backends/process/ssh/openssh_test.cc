@@ -5,15 +5,15 @@
 
 #include <optional>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "checkers/testing/testing_paths.h"
 #include "targets/agent/process/child.h"
 #include "targets/agent/process/send_signal.h"
-#include "targets/asio/testing_loop.h"
+#include "targets/testing/testing_loop.h"
 #include "targets/backends/process/ssh/remote_node.h"
 #include "targets/backends/process/ssh/remote_shell.h"
-#include "targets/backends/process/ssh/test_sshd.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/test_sshd.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay::openssh_test {
 namespace {

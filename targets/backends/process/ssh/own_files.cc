@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/digest/sha256.h"
 
 namespace assay {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 
 namespace assay {
 

@@ -10,7 +10,7 @@
 #include <optional>
 #include <sstream>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/agent/leftovers.h"
 #include "targets/agent/protocol.h"
 #include "targets/backends/process/agent_node.h"

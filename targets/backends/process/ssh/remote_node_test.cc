@@ -17,11 +17,11 @@
 
 #include "checkers/testing/testing_paths.h"
 #include "targets/agent/process/send_signal.h"
-#include "targets/asio/testing_loop.h"
+#include "targets/testing/testing_loop.h"
 #include "targets/agent/process/child.h"
 #include "targets/backends/process/ssh/remote_shell.h"
-#include "targets/backends/process/ssh/test_sshd.h"
-#include "targets/testing_prerequisites.h"
+#include "targets/testing/test_sshd.h"
+#include "targets/testing/testing_prerequisites.h"
 
 namespace assay {
 namespace {

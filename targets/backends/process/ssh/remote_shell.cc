@@ -4,7 +4,7 @@
 #include <cstdio>
 #include <set>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/agent/process/child.h"
 #include "targets/backends/process/ssh/known_hosts.h"
 #include "targets/backends/process/ssh/openssh.h"

@@ -3,7 +3,7 @@
 #include <boost/beast/http/error.hpp>
 #include <optional>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "targets/asio/request_socket.h"
 #include "targets/stores/kv/http/http_parser.h"
 

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/testing/testing_paths.h"
-#include "targets/stores/kv/http/testing_gateway.h"
+#include "targets/testing/testing_gateway.h"
 
 namespace assay::kv {
 namespace {

@@ -2,7 +2,7 @@
 // every operation.
 #include <charconv>
 
-#include "checkers/history/value.h"
+#include "checkers/base/value.h"
 #include "targets/encoding/base64.h"
 #include "targets/stores/kv/http/error_table.h"
 #include "targets/stores/kv/http/http_front.h"

@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 #include "targets/stores/kv/http/http_transport.h"
 
 namespace boost::asio {

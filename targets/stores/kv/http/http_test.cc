@@ -8,7 +8,7 @@
 #include <deque>
 #include <optional>
 
-#include "targets/asio/testing_loop.h"
+#include "targets/testing/testing_loop.h"
 #include "targets/stores/kv/http/http_client.h"
 #include "targets/stores/kv/http/http_server.h"
 

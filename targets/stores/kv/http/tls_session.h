@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "checkers/history/error.h"
+#include "checkers/base/error.h"
 
 namespace assay {
 

@@ -8,7 +8,7 @@
 #include <map>
 #include <optional>
 
-#include "targets/asio/testing_loop.h"
+#include "targets/testing/testing_loop.h"
 #include "targets/encoding/base64.h"
 #include "targets/stores/kv/http/http_client.h"
 #include "targets/stores/kv/http/json_node.h"

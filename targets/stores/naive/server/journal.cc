@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <cstring>
 
-#include "checkers/history/descriptor.h"
+#include "checkers/base/descriptor.h"
 #include "targets/stores/raft/server/frame.h"
 #include "targets/stores/raft/server/log_line.h"
 #include "targets/stores/raft/server/server.h"

@@ -6,7 +6,7 @@
 
 #include "checkers/history/watch_value.h"
 #include "targets/stores/naive/server/journal.h"
-#include "targets/stores/raft/server/testing_servers.h"
+#include "targets/testing/testing_servers.h"
 
 namespace assay::naive {
 namespace {

@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "targets/stores/raft/core/testing_cluster.h"
+#include "targets/testing/raft_cluster.h"
 
 namespace assay::raft {
 namespace {

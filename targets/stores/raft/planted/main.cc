@@ -1,7 +1,7 @@
 // assay-raft-planted: assay-raft with one planted bug enabled.
 #include <cstdio>
 
-#include "checkers/history/formatting.h"
+#include "checkers/base/formatting.h"
 #include "targets/stores/raft/planted/catalog.h"
 #include "targets/stores/raft/server/server.h"
 

@@ -15,7 +15,7 @@
 #include "targets/stores/raft/planted/catalog.h"
 #include "targets/stores/raft/replica/replica.h"
 #include "targets/stores/raft/sim/sim_disk.h"
-#include "targets/stores/raft/storage/testing_wal.h"
+#include "targets/testing/testing_wal.h"
 
 namespace assay {
 void PrintTo(const BugInfo& info, std::ostream* out) { *out << info.name; }

@@ -1,4 +1,4 @@
-#include "targets/stores/raft/replica/testing_replicas.h"
+#include "targets/testing/testing_replicas.h"
 
 namespace assay::raft {
 namespace {

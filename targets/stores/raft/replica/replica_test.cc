@@ -1,6 +1,6 @@
 #include <map>
 
-#include "targets/stores/raft/replica/testing_replicas.h"
+#include "targets/testing/testing_replicas.h"
 
 namespace assay::raft {
 namespace {

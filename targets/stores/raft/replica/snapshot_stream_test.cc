@@ -1,7 +1,7 @@
 #include "targets/stores/raft/replica/snapshot_stream.h"
 
 #include "targets/stores/kv/service/service.h"
-#include "targets/stores/raft/storage/testing_wal.h"
+#include "targets/testing/testing_wal.h"
 
 namespace assay::raft {
 namespace {

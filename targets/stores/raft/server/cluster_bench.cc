@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "targets/stores/raft/server/testing_servers.h"
+#include "targets/testing/testing_servers.h"
 
 namespace assay::raft {
 namespace {

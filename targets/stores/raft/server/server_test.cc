@@ -5,9 +5,9 @@
 #include "checkers/history/history_io.h"
 #include "checkers/history/watch_value.h"
 #include "checkers/testing/testing_paths.h"
-#include "targets/stores/kv/http/testing_gateway.h"
+#include "targets/testing/testing_gateway.h"
 #include "targets/stores/raft/server/frame.h"
-#include "targets/stores/raft/server/testing_servers.h"
+#include "targets/testing/testing_servers.h"
 
 namespace assay::raft {
 namespace {

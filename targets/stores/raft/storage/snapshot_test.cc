@@ -4,7 +4,7 @@
 
 #include "targets/stores/kv/service/service.h"
 #include "targets/stores/raft/storage/snapshot_files.h"
-#include "targets/stores/raft/storage/testing_wal.h"
+#include "targets/testing/testing_wal.h"
 
 namespace assay::raft {
 namespace {

@@ -1,4 +1,4 @@
-#include "targets/stores/raft/storage/testing_wal.h"
+#include "targets/testing/testing_wal.h"
 
 namespace assay::raft {
 namespace {

@@ -1,0 +1,98 @@
+// Sorts the fields of a file's records by the roles that its mapping gives them, and remembers
+// which were used. Private to the readers of histories.
+#pragma once
+
+#include <array>
+#include <memory>
+#include <optional>
+#include <unordered_map>
+#include <unordered_set>
+
+#include "checkers/base/json_parser.h"
+#include "checkers/formats/record_mapping.h"
+#include "checkers/history/history_io.h"
+#include "checkers/formats/reading_notes.h"
+
+namespace assay {
+
+class RecordFields {
+ public:
+  RecordFields(RecordMapping mapping, ReadFor reader);
+
+  const RecordMapping& mapping() const { return mapping_; }
+  FieldRole role_of(Symbol name) { return field(top_, name).role; }
+
+  // What follows is about this record, which must outlive the questions.
+  void sort(const Value::Object& members);
+  const Value* find(FieldRole role) const { return found_[static_cast<size_t>(role)].value; }
+  const Value& operator[](FieldRole role) const;   // null if it is missing
+  std::string_view path_of(FieldRole role) const;  // empty if it is missing
+  bool holds(FieldRole condition, bool only_if_present = false) const;
+  const Value::Object& rest() const { return rest_; }        // without a role, and not null
+  bool has_side_fields() const { return has_side_fields_; }  // such as "node", in the rest
+  // A field that would be ignored although it has a meaning: the second one with a role, or an
+  // unknown one in the input or output.
+  const std::optional<JsonError>& surplus() const { return surplus_; }
+  void use(std::initializer_list<FieldRole> except);  // its roles were used
+
+  bool has_nested_fields() const {
+    return has_nested_fields_ || has_nested_name_;
+  }  // some record had
+  // "; start from --map ...", with the entry `missing` and all that the records so far suggest.
+  std::string advice(std::string_view missing = "") const;
+  void describe(ReadingNotes& notes) const;
+  std::vector<MappingRule> unmatched_rules() const;  // whose field no record had
+  std::vector<MappingRule> unmet_rules()
+      const;  // outcomes for false, whose field was only ever true
+
+ private:
+  // A path at which some record had a value.
+  struct Field {
+    Symbol name, extra_name;
+    std::string path;
+    FieldRole role = FieldRole::kNone;
+    size_t rule = 0;                         // of the role; an earlier one takes precedence
+    std::vector<size_t> conditions;          // rules that look at it
+    FieldRole container = FieldRole::kNone;  // kInput or kOutput, if it has such a name
+    bool is_entered = false;                 // by the user's mapping
+    bool was_false = false, is_side_field = false, is_extra = false, is_used = false;
+    Value own_name;  // where that is the operation's, as in {"Put":{...}}
+    Value sample;    // not null, if any was
+    size_t last_record = 0;
+    std::unordered_map<Symbol, Field*> inside;
+    std::vector<Field*> last_order;  // records mostly have the same fields in the same order
+  };
+  struct Found {
+    const Value* value = nullptr;
+    Field* field = nullptr;
+  };
+  enum class Depth : uint8_t { kTop, kLifted, kCopied };
+
+  Field& field(Field& parent, Symbol name);
+  Field& field_at(Field& parent, size_t ordinal, Symbol name);
+  void note(Field& one, const Value& value) const;
+  void take_all(Field& parent, const Value& value, Depth depth);
+  void take(Field& parent, Field& one, const Value& value, Depth depth);
+  void take_role(Field& one, const Value& value, Depth depth);
+  bool has_only_plain_fields(const Found& container);
+  void open_containers();
+  std::string suggestion(FieldRole role) const;
+
+  const RecordMapping mapping_;
+  const ReadFor reader_;
+  Field top_;
+  std::vector<std::unique_ptr<Field>> fields_;  // in order of appearance
+  std::unordered_set<Symbol> extra_names_;
+  bool has_nested_name_ = false, has_nested_fields_ = false, keeps_nested_whole_ = false,
+       has_used_roles_ = false;
+
+  size_t records_ = 0;
+  std::array<Found, kFieldRoles> found_;
+  Found input_, output_;
+  std::vector<const Value*> tested_;  // by rule of the user
+  Value::Object rest_;
+  bool has_side_fields_ = false;
+  std::optional<JsonError> surplus_;
+};
+
+}  // namespace assay

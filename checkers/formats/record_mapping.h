@@ -1,0 +1,90 @@
+// What the fields of another tool's records mean. The names that Assay knows are a mapping like the
+// user's, which comes first and replaces them role by role.
+//
+// A mapping is a list of entries, separated by commas or line breaks: ROLE=FIELD, or
+// CONDITION=FIELD:WORD. Dots lead into objects and lists, "*" stands for any name, and "|"
+// separates alternatives.
+#pragma once
+
+#include <bitset>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "checkers/base/error.h"
+#include "checkers/base/value.h"
+
+namespace assay {
+
+enum class FieldRole : uint8_t {
+  kProcess,
+  kName,
+  kKey,
+  kValue,  // stands for the input and the output
+  kInput,
+  kOutput,
+  kOld,  // what a cas compares
+  kCall,
+  kReturn,
+  kDuration,
+  kTime,
+  kType,
+  kError,
+  kId,  // pairs a call with its return
+  // Conditions.
+  kInvoke,
+  kOk,
+  kFail,
+  kInfo,
+  kAbsent,  // a read found no key
+  // Of the file.
+  kRecords,
+  kIgnore,
+  kNone
+};
+inline constexpr size_t kFieldRoles = static_cast<size_t>(FieldRole::kNone);
+
+std::string_view to_string(FieldRole role);
+inline bool is_condition(FieldRole role) {
+  return role >= FieldRole::kInvoke && role <= FieldRole::kAbsent;
+}
+
+inline bool is_time(FieldRole role) { return role >= FieldRole::kCall && role <= FieldRole::kTime; }
+
+struct MappingRule {
+  FieldRole role = FieldRole::kNone;
+  std::vector<std::string> paths;  // alternatives, in lower case
+  std::vector<std::string> words;  // of a condition; none: the field is set
+  bool is_given = false;           // by the user
+  std::string text;
+
+  bool matches(std::string_view path) const;
+  bool leads_into(std::string_view path) const;
+  bool holds(const Value& value) const;  // a missing field is null
+};
+
+class RecordMapping {
+ public:
+  // `source` names the text in errors, with a line number if it has several.
+  static Result<RecordMapping> parse(std::string_view text, const std::string& source = "--map");
+  static const RecordMapping& built_in();
+
+  const std::vector<MappingRule>& rules() const { return rules_; }  // the user's first
+  bool is_given() const { return given_.any(); }
+  bool gives(FieldRole role) const { return given_[static_cast<size_t>(role)]; }
+  const MappingRule* rule_for(std::string_view path) const;  // the first that is no condition
+  FieldRole role_of(std::string_view path) const;
+  bool leads_into(std::string_view path) const;  // the user names a field inside it
+
+ private:
+  std::vector<MappingRule> rules_;
+  std::bitset<kFieldRoles> given_;
+};
+
+// In lower case, and without the colon of a keyword.
+std::string plain_word(std::string_view text);
+Value in_plain_words(const Value& value);
+// Not null, false, 0 or "", which Go writes for a field that is not in use.
+bool is_set(const Value& value);
+
+}  // namespace assay

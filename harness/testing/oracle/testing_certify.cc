@@ -1,0 +1,146 @@
+#include "harness/testing/oracle/testing_certify.h"
+
+#include <cstdlib>
+#include <deque>
+
+#include "checkers/base/formatting.h"
+#include "checkers/foreign/checking.h"
+#include "harness/run/live_run.h"
+#include "harness/suite/certify/certify.h"
+#include "harness/suite/recording/records.h"
+#include "harness/suite/rounds.h"
+#include "results/testing/temp_folder.h"
+
+namespace assay::oracle {
+namespace {
+
+constexpr const char* kNoFiles = "the model has no files";
+constexpr Nanos kRunTime = seconds(10);
+
+// Records and checks each run in this process, without reports.
+class InlineExecutor final : public Executor {
+ public:
+  InlineExecutor(std::string folder, const Asked& asked, const Truth& truth, Console& console)
+      : folder_(std::move(folder)), asked_(asked), truth_(truth), console_(console) {}
+
+  Result<void> start(const TestCase& test_case, const RunAttempt& started) override {
+    auto plan = make_plan(test_case.spec);
+    if (!plan) return plan.error();
+    std::vector<RunFolder> folders;
+    while (folders.size() <= plan->beside.size()) {
+      const auto folder = RunFolder::create(folder_, {.test_case = test_case.id}, 0);
+      if (!folder) return folder.error();
+      folders.push_back(*folder);
+    }
+    const Recorded recorded =
+        LiveRun(*plan, folders.front(), console_, {test_case.known, test_case.id},
+                {folders.begin() + 1, folders.end()})
+            .record();
+    if (recorded.failure) return *recorded.failure;
+    if (recorded.interrupted && truth_.signal_at == kNever) return environment_error("interrupted");
+    RunAttempt& first = finished_.emplace_back(started);
+    for (const RunFolder& folder : folders) {
+      const auto checked = check_file(folder.history_path(), {}, {.jobs = 1});
+      if (!checked) return checked.error();
+      RunAttempt& attempt =
+          &folder == &folders.front() ? first : first.beside.emplace_back(started);
+      attempt.verdict = checked->verdict;
+      attempt.reason = checked->verdict.reason;
+      attempt.code = exit_code(status_of(checked->verdict.word()));
+      if (recorded.interrupted && attempt.code != kExitInvalid) attempt.code = kExitInterrupted;
+      if (asked_.runs != nullptr)
+        asked_.runs->push_back({checked->verdict, recorded.duration, recorded.interrupted});
+    }
+    is_cut_short_ |= recorded.interrupted;
+    return {};
+  }
+  Result<void> recheck(const TestCase&, const RunAttempt& attempt) override {
+    finished_.emplace_back(attempt).rechecked = true;
+    return {};
+  }
+  std::optional<RunAttempt> wait() override {
+    RunAttempt attempt = std::move(finished_.front());
+    finished_.pop_front();
+    now_ += attempt.took = kRunTime;
+    if (is_cut_short_ && asked_.max_time != kNever) now_ = asked_.max_time;
+    return attempt;
+  }
+  void cancel() override {}
+  bool interrupted() const override { return is_cut_short_ && asked_.max_time == kNever; }
+  Nanos now() const override { return now_; }
+
+ private:
+  const std::string folder_;
+  const Asked& asked_;
+  const Truth& truth_;
+  Console& console_;
+  bool is_cut_short_ = false;
+  std::deque<RunAttempt> finished_;
+  Nanos now_;
+};
+
+std::string profile_for(const Design& design, const Asked& asked) {
+  std::vector<std::string> cases = asked.cases;
+  if (!design.sides.empty())
+    cases.push_back(fmt::format(R"({{"name": "sides", "workload": "register",
+      "nemesis": "partition:{}", "time_limit": "30s", "fault_duration": "18s",
+      "nemesis_interval": "4s", "thresholds": {{"ok_under_fault": 0, "faults_bitten": 0}}}})",
+                                design.sides));
+  if (design.changes_members)
+    cases.emplace_back(R"({"name": "members", "workload": "register", "min_faults": 6,
+      "nemesis": "membership,partition"})");
+  if (design.schedule == Schedule::kFlappingNode)
+    cases.emplace_back(R"({"name": "flapping", "workload": "register", "nemesis": "pause:n3",
+      "time_limit": "20s", "fault_duration": "2s", "nemesis_interval": "3s",
+      "thresholds": {"ok_under_fault": 0}})");
+  if (design.schedule == Schedule::kLongPartitions)
+    cases.emplace_back(R"({"name": "partitions", "workload": "register",
+      "nemesis": "partition:one,partition:bridge", "time_limit": "45s", "fault_duration": "8s",
+      "nemesis_interval": "10s", "thresholds": {"ok_under_fault": 0}})");
+  if (design.retries() != Retries::kNever)
+    cases.emplace_back(R"({"name": "retries", "workload": "register",
+      "nemesis": "partition,kill,power-loss", "sequences": "unanswered-commits"})");
+  if (design.retries() != Retries::kNever && design.status)
+    cases.emplace_back(R"({"name": "proposals", "workload": "register", "nemesis": "pause",
+      "sequences": "unanswered-proposals", "time_limit": "5s"})");
+  if (design.data == Data::kTransactions)
+    cases.emplace_back(R"({"name": "transactions", "workload": "list-append"})");
+  if (!asked.replace_basic) cases.emplace_back(R"({"name": "basic", "workload": "register"})");
+  if (design.tokens) cases.emplace_back(R"({"name": "tokens", "workload": "counter"})");
+  return fmt::format(
+      R"({{"defaults": {{"nodes": {0}, "rate": 80, "time_limit": "10s",
+           "nemesis": "partition,pause,kill{1},power-loss{1}"}}, "cases": [{2}]{3}}})",
+      design.nodes(), design.schedule == Schedule::kFollowerCrashes ? ":followers" : "",
+      fmt::join(cases, ","), asked.members);
+}
+
+}  // namespace
+
+Result<Certificate> certify_model(const Design& design, uint64_t seed, Truth& truth,
+                                  const Asked& asked) {
+  use_model(design, truth);
+  const auto profile = parse_profile(profile_for(design, asked), "oracle.json");
+  if (!profile) return profile.error();
+  const CertifyRequest request{
+      .target = kModelTarget,
+      .profile = *profile,
+      .backend = BackendKind::kSim,
+      .seed = seed,
+      .unavailable_faults = {{"disk-error", kNoFiles}, {"disk-delay", kNoFiles}}};
+  const TempFolder folder;
+  const char* kept = std::getenv("ASSAY_ORACLE_OUT");
+  Console console({.verbosity = kept != nullptr ? 1 : -1});
+  InlineExecutor executor(kept != nullptr ? kept : folder.path(), asked, truth, console);
+  auto rounds = run_rounds(request,
+                           {.folder = folder.path(),
+                            .jobs = 1,
+                            .known_failures = asked.known,
+                            .max_time = asked.max_time},
+                           executor, console);
+  if (!rounds) return rounds.error();
+  add_missing_records(rounds->first_round, rounds->records, rounds->budget.left_out);
+  return make_certificate(request, rounds->first_round, std::move(rounds->records), asked.known,
+                          rounds->budget);
+}
+
+}  // namespace assay::oracle

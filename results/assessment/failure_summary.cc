@@ -1,0 +1,94 @@
+#include "results/assessment/failure_summary.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "checkers/base/formatting.h"
+#include "results/files/json_lists.h"
+#include "results/report/markup.h"
+
+namespace assay {
+
+const char* failure_status_name(FailureStatus status) {
+  constexpr const char* kStatusNames[] = {"new", "expired", "known", "no longer seen"};
+  return kStatusNames[static_cast<size_t>(status)];
+}
+
+FailureSummary summarize_failures(std::span<const RunEvidence> runs, const KnownFailures& known) {
+  std::map<std::pair<std::string, const KnownFailure*>, FailureGroup> seen;
+  std::set<const KnownFailure*> used;
+  for (const RunEvidence& run : runs) {
+    std::set<const FailureGroup*> of_run;
+    for (const RunFinding& finding : run.findings) {
+      if (run.control_for || finding.consequence) continue;
+      const KnownFailure* entry = entry_for(finding, run, known);
+      const std::string& name =
+          entry != nullptr && entry->symptoms.empty() ? entry->fingerprint : finding.fingerprint;
+      FailureGroup& group = seen[{name, entry}];
+      if (entry != nullptr) {
+        used.insert(entry);
+        group.entry = *entry;
+        group.status = entry->expired ? FailureStatus::kExpired : FailureStatus::kKnown;
+      }
+      group.entry.fingerprint = name;
+      if (name != finding.fingerprint &&
+          std::ranges::count(group.covered, finding.fingerprint) == 0)
+        group.covered.push_back(finding.fingerprint);
+      if (of_run.insert(&group).second && (group.runs.empty() || !run.purpose.control_run))
+        group.runs.push_back({run.name, run.run_folder, finding.witness});
+    }
+  }
+  for (const KnownFailure& entry : known.entries)
+    if (!used.contains(&entry))
+      seen[{entry.fingerprint, &entry}] = {FailureStatus::kNoLongerSeen, entry};
+  FailureSummary summary;
+  for (auto& [name, group] : seen) summary.push_back(std::move(group));
+  std::ranges::stable_sort(summary, {}, &FailureGroup::status);
+  const size_t new_ones = std::ranges::count(summary, FailureStatus::kNew, &FailureGroup::status);
+  if (const auto entry = proposed_entry(runs, known); entry && new_ones > 0)
+    summary[new_ones - 1].proposal = entry_text(*entry);
+  return summary;
+}
+
+std::string coarse_entry_warning(const FailureGroup& group) {
+  if (group.covered.empty()) return "";
+  return fmt::format(
+      R"(the entry {} also covered {}; with "symptoms" it matches only what it lists)",
+      group.entry.fingerprint, fmt::join(group.covered, ", "));
+}
+
+std::string failures_text(const FailureSummary& summary) {
+  std::string text = summary.empty() ? "" : "failures by fingerprint:\n";
+  const auto add = [&](const std::string& line) { text += "  " + report::printable(line) + "\n"; };
+  for (const FailureGroup& group : summary) {
+    const auto& [status, entry, runs, covered, proposal] = group;
+    add(fmt::format("{}: {}", failure_status_name(status), entry.fingerprint));
+    if (!runs.empty())
+      add(fmt::format("  {}, first: {}", report::counted(std::ssize(runs), "run", "runs"),
+                      runs.front().name));
+    if (status != FailureStatus::kNew) add("  reason: " + entry.reason);
+    if (!proposal.empty()) add("for --known-failures, if this is one bug: [" + proposal + "]");
+    if (!entry.expires.empty()) add("  last day: " + entry.expires);
+    if (!covered.empty()) add("  warning: " + coarse_entry_warning(group));
+  }
+  return text;
+}
+
+Value failures_to_value(const FailureSummary& summary) {
+  Value::Array groups;
+  for (const auto& [status, entry, runs, covered, proposal] : summary) {
+    Value::Array names;
+    for (const FailedRun& run : runs) names.emplace_back(run.name);
+    groups.push_back(Value::object({{Symbol("fingerprint"), Value(entry.fingerprint)},
+                                    {Symbol("status"), Value(failure_status_name(status))},
+                                    {Symbol("reason"), Value(entry.reason)},
+                                    {Symbol("expires"), Value(entry.expires)},
+                                    {Symbol("runs"), Value::array(std::move(names))},
+                                    {Symbol("covered"), list_to_value(covered)},
+                                    {Symbol("proposed_entry"), Value(proposal)}}));
+  }
+  return Value::array(std::move(groups));
+}
+
+}  // namespace assay

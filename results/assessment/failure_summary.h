@@ -1,0 +1,43 @@
+// The failures of one or more runs, grouped by fingerprint.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "checkers/base/value.h"
+#include "results/assessment/triage.h"
+
+namespace assay {
+
+struct FailedRun {
+  std::string name;  // a test case or a run folder
+  std::string run_folder;
+  std::string witness;
+  std::string cluster;  // equal for the workloads of one run of a pack; only in a Failure
+};
+
+enum class FailureStatus { kNew, kExpired, kKnown, kNoLongerSeen };
+
+struct FailureGroup {
+  FailureStatus status = FailureStatus::kNew;
+  KnownFailure entry;  // of a new failure, only the fingerprint
+  std::vector<FailedRun> runs;
+  std::vector<std::string> covered;  // the finer fingerprints that a coarse entry matched
+  std::string proposal;              // in the last new group: an entry for all of them
+};
+
+using FailureSummary = std::vector<FailureGroup>;  // in the order of FailureStatus
+
+// Leaves out negative controls.
+FailureSummary summarize_failures(std::span<const RunEvidence> runs, const KnownFailures& known);
+
+const char* failure_status_name(FailureStatus status);
+// Empty unless the group's entry is coarser than what it matched.
+std::string coarse_entry_warning(const FailureGroup& group);
+
+// Each is empty for an empty summary. A new failure comes with an entry to paste.
+std::string failures_text(const FailureSummary& summary);
+Value failures_to_value(const FailureSummary& summary);
+
+}  // namespace assay

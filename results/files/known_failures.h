@@ -1,0 +1,47 @@
+// The file of `--known-failures`: fingerprints that do not fail a command until they expire.
+#pragma once
+
+#include <ctime>
+#include <string>
+#include <vector>
+
+#include "checkers/base/error.h"
+
+namespace assay {
+
+// A fingerprint that was split off a coarser one. Both members are patterns.
+struct FinerForm {
+  std::string pattern;
+  std::string check = "*";  // that found it
+};
+
+struct KnownFailure {
+  // Without `symptoms`, it matches itself and its finer forms. With them, it only names the entry.
+  std::string fingerprint;
+  std::string reason;
+  std::string expires;  // the last day on which it applies, "2027-01-31" in UTC; empty: never
+  bool expired = false;
+  // Patterns of fingerprints. The secondary ones apply only in a run that shows one of the others.
+  std::vector<std::string> symptoms, secondary;
+  // Limits, unless empty: test cases, and kinds of fault of which one must come before the finding.
+  std::vector<std::string> cases, faults;
+  std::vector<FinerForm> finer_forms;
+};
+
+// As in the file, on one line.
+std::string entry_text(const KnownFailure& entry);
+
+struct KnownFailures {
+  std::vector<KnownFailure> entries;
+  std::string file = {};  // NOLINT(readability-redundant-member-init): as the user named it
+
+  const KnownFailure* find(const std::string& fingerprint) const;  // nullptr: not listed
+};
+
+// Errors carry file:line:column.
+Result<KnownFailures> parse_known_failures(const std::string& text, const std::string& file,
+                                           std::time_t now);
+// An empty path yields no entries.
+Result<KnownFailures> read_known_failures(const std::string& path, std::time_t now);
+
+}  // namespace assay
