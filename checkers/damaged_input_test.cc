@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "checkers/checker.h"
 #include "checkers/base/formatting.h"
-#include "checkers/history/history_io.h"
 #include "checkers/base/rng.h"
+#include "checkers/checker.h"
+#include "checkers/history/history_io.h"
 
 namespace assay {
 namespace {

@@ -5,8 +5,8 @@
 #include <set>
 
 #include "checkers/affected_nodes.h"
-#include "checkers/history/episode_lines.h"
 #include "checkers/base/formatting.h"
+#include "checkers/history/episode_lines.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/words.h"
 

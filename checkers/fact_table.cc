@@ -4,10 +4,10 @@
 #include <iterator>
 #include <map>
 
+#include "checkers/base/formatting.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/facts.h"
 #include "checkers/history/api_call.h"
-#include "checkers/claims/claimed.h"
-#include "checkers/base/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/rules.h"

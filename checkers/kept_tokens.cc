@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <unordered_map>
 
-#include "checkers/findings.h"
 #include "checkers/claims/claimed.h"
+#include "checkers/findings.h"
 
 namespace assay {
 namespace {

@@ -4,11 +4,11 @@
 #include <map>
 #include <ranges>
 
-#include "checkers/facts.h"
 #include "checkers/claims/claimed.h"
+#include "checkers/facts.h"
 #include "checkers/history/op_classes.h"
-#include "checkers/timeline/owed.h"
 #include "checkers/planted/planter.h"
+#include "checkers/timeline/owed.h"
 
 namespace assay {
 namespace {

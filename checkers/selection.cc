@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <map>
 
-#include "checkers/history/api_call.h"
-#include "checkers/claims/claimed.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/history/api_call.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
@@ -47,7 +47,8 @@ Result<std::vector<std::string>> extra_checker_names(const HistoryHeader& header
   std::vector<std::string> names;
   if (list.is_null()) {
     // Older versions recorded a script's watches without naming their checker.
-    if (header.workload == "script" && !claimed::own_revisions(header.raw)) names.emplace_back("watch");
+    if (header.workload == "script" && !claimed::own_revisions(header.raw))
+      names.emplace_back("watch");
     if (names_workload(header) && claimed::read.stated(header.raw))
       names.emplace_back("fresh-reads");
     return names;
@@ -71,7 +72,8 @@ bool checks_results_of(const CheckerSelection& selection, const HistoryHeader& h
   if (is_message_call(operation)) return runs(is_log_call(operation) ? "log" : "queue");
   if (operation == f::watch && runs("api")) return true;
   // The weak contract asks of watches only that their values were written.
-  if (operation == f::watch) return runs(!claimed::own_revisions(header.raw) ? "watch" : "dirty-reads");
+  if (operation == f::watch)
+    return runs(!claimed::own_revisions(header.raw) ? "watch" : "dirty-reads");
   if (is_multi_step(operation)) return runs("isolation");
   if (runs("linearizable") || runs("fresh-reads")) return true;
   return has_key_events(operation) &&

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/claims/claimed.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claimed.h"
 
 namespace assay {
 namespace {

@@ -1,7 +1,7 @@
 #include "harness/print_report.h"
 
-#include "checkers/cluster/incidents.h"
 #include "checkers/base/formatting.h"
+#include "checkers/cluster/incidents.h"
 #include "results/report/markup.h"
 #include "results/report/run_failures.h"
 #include "results/report/text.h"

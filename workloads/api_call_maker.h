@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "checkers/api/reference_model.h"
-#include "checkers/history/api_call.h"
 #include "checkers/base/rng.h"
+#include "checkers/history/api_call.h"
 
 namespace assay {
 

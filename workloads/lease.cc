@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <memory>
 
-#include "checkers/history/api_call.h"
 #include "checkers/base/formatting.h"
 #include "checkers/base/settings_reader.h"
+#include "checkers/history/api_call.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/keyed_run.h"
 #include "workloads/registry.h"

@@ -3,8 +3,8 @@
 // every log from its beginning.
 #include <algorithm>
 
-#include "checkers/cluster/demand.h"
 #include "checkers/base/formatting.h"
+#include "checkers/cluster/demand.h"
 #include "checkers/history/message_calls.h"
 #include "workloads/actors.h"
 #include "workloads/gen/combinators.h"

@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 
-#include "checkers/history/api_call.h"
 #include "checkers/base/formatting.h"
+#include "checkers/history/api_call.h"
 #include "checkers/history/history_io.h"
 #include "checkers/registry.h"
 #include "checkers/testing/testing_verdicts.h"

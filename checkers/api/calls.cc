@@ -5,9 +5,9 @@
 #include <tuple>
 #include <utility>
 
-#include "checkers/cluster/demand.h"
-#include "checkers/claims/claimed.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/cluster/demand.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/serving_node.h"
 
@@ -83,8 +83,9 @@ void drop_revisions(ApiAnswer& answer) {
 }
 
 Result<Calls> calls_of(const History& history) {
-  Calls all{.features = usable_api_features(api_features_in(claimed::api.json(history.header().raw))),
-            .no_op_keeps_token = claimed::no_op_keeps_token(history.header().raw)};
+  Calls all{
+      .features = usable_api_features(api_features_in(claimed::api.json(history.header().raw))),
+      .no_op_keeps_token = claimed::no_op_keeps_token(history.header().raw)};
   for (size_t id = 0; id < history.size(); ++id) {
     const Operation op = history[id];
     if (is_api_call(op.f())) {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <map>
 
-#include "checkers/claims/claimed.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/kept_tokens.h"
 
 namespace assay::api {

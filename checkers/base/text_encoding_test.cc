@@ -9,9 +9,9 @@
 #include <string_view>
 #include <utility>
 
+#include "checkers/base/json_text.h"
 #include "checkers/formats/record_mapping.h"
 #include "checkers/history/history_io.h"
-#include "checkers/base/json_text.h"
 
 namespace assay::text_encoding_test {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <array>
 
-#include "checkers/history/api_call.h"
 #include "checkers/base/formatting.h"
+#include "checkers/history/api_call.h"
 
 namespace assay {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/history/api_call.h"
 #include "checkers/claims/claimed.h"
+#include "checkers/history/api_call.h"
 #include "checkers/history/history.h"
 
 namespace assay {

@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
-#include "checkers/history/api_call.h"
-#include "checkers/claims/claimed.h"
 #include "checkers/base/json_text.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/history/api_call.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay {

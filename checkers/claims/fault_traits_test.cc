@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "checkers/testing/test_history.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/testing/test_history.h"
 
 namespace assay {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <array>
 
-#include "checkers/claims/fault_traits.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/fault_traits.h"
 
 namespace assay {
 namespace {

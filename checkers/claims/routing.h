@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "checkers/history/history.h"
 #include "checkers/claims/topology.h"
+#include "checkers/history/history.h"
 
 namespace assay {
 

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/fault_effect.h"
 #include "checkers/base/value.h"
+#include "checkers/history/fault_effect.h"
 
 namespace assay {
 

@@ -8,6 +8,8 @@
 #include <map>
 #include <set>
 
+#include "checkers/base/formatting.h"
+#include "checkers/claims/fault_traits.h"
 #include "checkers/cluster/count_names.h"
 #include "checkers/cluster/joins.h"
 #include "checkers/cluster/recovery_time.h"
@@ -17,11 +19,9 @@
 #include "checkers/findings.h"
 #include "checkers/history/action_calls.h"
 #include "checkers/history/episode_lines.h"
-#include "checkers/claims/fault_traits.h"
-#include "checkers/base/formatting.h"
-#include "checkers/timeline/owed.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
+#include "checkers/timeline/owed.h"
 #include "checkers/words.h"
 
 namespace assay {

@@ -4,9 +4,9 @@
 #include <set>
 
 #include "checkers/base/formatting.h"
-#include "checkers/history/message_calls.h"
 #include "checkers/claims/routing.h"
 #include "checkers/claims/topology.h"
+#include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay {

@@ -4,6 +4,9 @@
 #include <map>
 #include <set>
 
+#include "checkers/base/formatting.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/claims/fault_traits.h"
 #include "checkers/cluster/audit.h"
 #include "checkers/cluster/count_names.h"
 #include "checkers/cluster/error_streaks.h"
@@ -14,9 +17,6 @@
 #include "checkers/cluster/shortfall.h"
 #include "checkers/fact_table.h"
 #include "checkers/facts.h"
-#include "checkers/claims/claimed.h"
-#include "checkers/claims/fault_traits.h"
-#include "checkers/base/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/rules.h"
 #include "checkers/registry.h"

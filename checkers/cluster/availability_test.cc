@@ -1,12 +1,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/cluster/incidents.h"
 #include "checkers/base/formatting.h"
+#include "checkers/cluster/incidents.h"
 #include "checkers/history/history_io.h"
-#include "checkers/testing/test_history.h"
 #include "checkers/registry.h"
 #include "checkers/testing/run_script.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/testing/testing_paths.h"
 
 namespace assay::availability_test {

@@ -10,12 +10,12 @@
 #include <algorithm>
 #include <map>
 
+#include "checkers/base/formatting.h"
+#include "checkers/claims/goals.h"
 #include "checkers/cluster/crash_points.h"
 #include "checkers/cluster/shortfall.h"
 #include "checkers/facts.h"
 #include "checkers/history/episode_lines.h"
-#include "checkers/base/formatting.h"
-#include "checkers/claims/goals.h"
 #include "checkers/history/spaces.h"
 #include "checkers/history/stalls.h"
 #include "checkers/registry.h"

@@ -2,10 +2,10 @@
 #include <gtest/gtest.h>
 
 #include "checkers/facts.h"
-#include "checkers/testing/test_history.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/testing/run_script.h"
+#include "checkers/testing/test_history.h"
 
 namespace assay {
 namespace {

@@ -1,8 +1,8 @@
 #include <gtest/gtest.h>
 
 #include "checkers/base/formatting.h"
-#include "checkers/testing/test_history.h"
 #include "checkers/registry.h"
+#include "checkers/testing/test_history.h"
 
 namespace assay {
 namespace {

@@ -1,8 +1,8 @@
 // Which items of an inventory a history shows to have been tested.
 #pragma once
 
-#include "checkers/timeline/cluster_view.h"
 #include "checkers/claims/item_id.h"
+#include "checkers/timeline/cluster_view.h"
 
 namespace assay {
 

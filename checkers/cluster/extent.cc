@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <unordered_set>
 
+#include "checkers/base/formatting.h"
 #include "checkers/cluster/soak.h"
 #include "checkers/history/fill_records.h"
-#include "checkers/base/formatting.h"
 #include "checkers/history/rules.h"
 #include "checkers/words.h"
 

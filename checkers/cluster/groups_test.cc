@@ -2,9 +2,9 @@
 #include <gmock/gmock.h>
 
 #include "checkers/base/formatting.h"
-#include "checkers/testing/test_history.h"
 #include "checkers/registry.h"
 #include "checkers/testing/run_script.h"
+#include "checkers/testing/test_history.h"
 
 namespace assay::groups_test {
 namespace {

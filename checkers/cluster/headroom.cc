@@ -3,8 +3,8 @@
 #include <map>
 #include <set>
 
-#include "checkers/cluster/recovery_time.h"
 #include "checkers/claims/claimed.h"
+#include "checkers/cluster/recovery_time.h"
 
 namespace assay {
 

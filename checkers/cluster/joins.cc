@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "checkers/cluster/recovery_time.h"
-#include "checkers/claims/fault_traits.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/fault_traits.h"
+#include "checkers/cluster/recovery_time.h"
 #include "checkers/timeline/owed.h"
 
 namespace assay {

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "checkers/checker.h"
 #include "checkers/base/formatting.h"
+#include "checkers/checker.h"
 #include "checkers/testing/test_history.h"
 
 namespace assay::no_change_test {

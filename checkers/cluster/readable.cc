@@ -5,10 +5,10 @@
 #include <set>
 
 #include "checkers/anomalies.h"
+#include "checkers/base/formatting.h"
 #include "checkers/cluster/audit.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/shortfall.h"
-#include "checkers/base/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/rules.h"
 #include "checkers/registry.h"

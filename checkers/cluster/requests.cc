@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/cluster/demand.h"
 #include "checkers/claims/routing.h"
+#include "checkers/cluster/demand.h"
 
 namespace assay {
 namespace {

@@ -4,9 +4,9 @@
 #include <map>
 #include <span>
 
+#include "checkers/base/formatting.h"
 #include "checkers/cluster/latency.h"
 #include "checkers/cluster/soak.h"
-#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay {

@@ -4,13 +4,13 @@
 #include <map>
 #include <set>
 
+#include "checkers/base/formatting.h"
+#include "checkers/claims/fault_traits.h"
 #include "checkers/cluster/host_trouble.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/requests.h"
 #include "checkers/cluster/stuck_client.h"
 #include "checkers/facts.h"
-#include "checkers/claims/fault_traits.h"
-#include "checkers/base/formatting.h"
 
 namespace assay {
 namespace {

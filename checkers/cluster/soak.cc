@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "checkers/fact_table.h"
-#include "checkers/facts.h"
 #include "checkers/base/formatting.h"
 #include "checkers/base/json_fields.h"
+#include "checkers/fact_table.h"
+#include "checkers/facts.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"

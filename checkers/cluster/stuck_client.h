@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/history.h"
 #include "checkers/base/json_fields.h"
+#include "checkers/history/history.h"
 
 namespace assay {
 

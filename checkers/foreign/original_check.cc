@@ -4,12 +4,12 @@
 #include <set>
 #include <utility>
 
-#include "checkers/facts.h"
 #include "checkers/base/formatting.h"
+#include "checkers/facts.h"
+#include "checkers/foreign/rechecks.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/txn/isolation.h"
-#include "checkers/foreign/rechecks.h"
 
 namespace assay {
 namespace {

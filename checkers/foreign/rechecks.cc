@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/facts.h"
 #include "checkers/base/formatting.h"
+#include "checkers/facts.h"
 #include "checkers/history/header_member.h"
 #include "checkers/history/time_order.h"
 #include "checkers/invariants/invariant_model.h"

@@ -2,8 +2,8 @@
 
 #include <unordered_set>
 
-#include "checkers/findings.h"
 #include "checkers/base/formatting.h"
+#include "checkers/findings.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/txn_steps.h"
 

@@ -5,13 +5,13 @@
 #include <set>
 #include <span>
 
-#include "checkers/formats/field_audit.h"
-#include "checkers/formats/record_mapping.h"
-#include "checkers/formats/timestamp.h"
 #include "checkers/base/formatting.h"
+#include "checkers/foreign/input_keys.h"
+#include "checkers/formats/field_audit.h"
 #include "checkers/formats/independent_keys.h"
 #include "checkers/formats/reading_notes.h"
-#include "checkers/foreign/input_keys.h"
+#include "checkers/formats/record_mapping.h"
+#include "checkers/formats/timestamp.h"
 
 namespace assay {
 namespace doubts {

@@ -3,10 +3,10 @@
 #include <cctype>
 #include <optional>
 
-#include "checkers/claims/claim_info.h"
 #include "checkers/base/formatting.h"
-#include "checkers/claims/topology.h"
 #include "checkers/base/unmatched_name.h"
+#include "checkers/claims/claim_info.h"
+#include "checkers/claims/topology.h"
 
 namespace assay {
 namespace {

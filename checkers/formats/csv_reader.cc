@@ -3,13 +3,13 @@
 // holds that value, an empty one null, and any other its text.
 #include <algorithm>
 
+#include "checkers/base/formatting.h"
 #include "checkers/formats/decimal_marks.h"
 #include "checkers/formats/edn_text.h"
 #include "checkers/formats/history_readers.h"
 #include "checkers/formats/intake.h"
 #include "checkers/formats/line_feed.h"
 #include "checkers/formats/record_mapping.h"
-#include "checkers/base/formatting.h"
 
 namespace assay {
 namespace {

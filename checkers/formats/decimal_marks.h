@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "checkers/formats/history_collector.h"
 #include "checkers/base/formatting.h"
+#include "checkers/formats/history_collector.h"
 
 namespace assay {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <span>
 
-#include "checkers/formats/record_mapping.h"
 #include "checkers/base/formatting.h"
+#include "checkers/formats/record_mapping.h"
 
 namespace assay {
 namespace {

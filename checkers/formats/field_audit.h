@@ -9,8 +9,8 @@
 #include <unordered_set>
 #include <vector>
 
-#include "checkers/history/op.h"
 #include "checkers/base/place.h"
+#include "checkers/history/op.h"
 
 namespace assay {
 

@@ -4,14 +4,14 @@
 #include <charconv>
 #include <cmath>
 
+#include "checkers/base/formatting.h"
+#include "checkers/base/large_integer.h"
 #include "checkers/formats/edn_op.h"
 #include "checkers/formats/elle_forms.h"
 #include "checkers/formats/history_io_fields.h"
+#include "checkers/formats/independent_keys.h"
 #include "checkers/formats/record_fields.h"
 #include "checkers/formats/timestamp.h"
-#include "checkers/base/formatting.h"
-#include "checkers/formats/independent_keys.h"
-#include "checkers/base/large_integer.h"
 #include "checkers/history/time_order.h"
 
 namespace assay {

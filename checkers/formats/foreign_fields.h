@@ -15,8 +15,8 @@
 #include <unordered_set>
 #include <vector>
 
-#include "checkers/formats/field_audit.h"
 #include "checkers/base/json_parser.h"
+#include "checkers/formats/field_audit.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/op.h"
 

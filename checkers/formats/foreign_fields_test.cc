@@ -2,9 +2,9 @@
 #include <gtest/gtest.h>
 
 #include "checkers/base/formatting.h"
-#include "checkers/history/history_io.h"
 #include "checkers/base/json_text.h"
 #include "checkers/base/rng.h"
+#include "checkers/history/history_io.h"
 
 namespace assay {
 namespace {

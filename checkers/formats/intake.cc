@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <cmath>
 
+#include "checkers/base/formatting.h"
 #include "checkers/formats/claim_audit.h"
 #include "checkers/formats/history_io_fields.h"
 #include "checkers/formats/history_readers.h"
 #include "checkers/formats/record_fields.h"
 #include "checkers/formats/value_fields.h"
-#include "checkers/base/formatting.h"
 #include "checkers/history/header_member.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/time_order.h"

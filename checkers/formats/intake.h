@@ -11,8 +11,8 @@
 #include "checkers/formats/foreign_fields.h"
 #include "checkers/formats/history_collector.h"
 #include "checkers/formats/history_io_scanner.h"
-#include "checkers/formats/side_steps.h"
 #include "checkers/formats/independent_keys.h"
+#include "checkers/formats/side_steps.h"
 
 namespace assay {
 

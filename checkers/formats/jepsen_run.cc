@@ -4,11 +4,11 @@
 #include <filesystem>
 #include <functional>
 
+#include "checkers/base/text_encoding.h"
 #include "checkers/claims/consistency_model.h"
 #include "checkers/formats/compressed.h"
 #include "checkers/formats/edn_parser.h"
 #include "checkers/formats/history_readers.h"
-#include "checkers/base/text_encoding.h"
 #include "checkers/history/history_io.h"
 
 namespace assay {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "checkers/formats/jepsen_ending.h"
 #include "checkers/base/value.h"
+#include "checkers/formats/jepsen_ending.h"
 
 namespace assay {
 

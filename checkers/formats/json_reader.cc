@@ -2,12 +2,12 @@
 // are each spread over several lines.
 #include <algorithm>
 
+#include "checkers/base/formatting.h"
 #include "checkers/formats/edn_text.h"
 #include "checkers/formats/history_readers.h"
 #include "checkers/formats/intake.h"
-#include "checkers/formats/record_mapping.h"
-#include "checkers/base/formatting.h"
 #include "checkers/formats/reading_notes.h"
+#include "checkers/formats/record_mapping.h"
 
 namespace assay {
 namespace {

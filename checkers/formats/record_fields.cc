@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "checkers/base/formatting.h"
 #include "checkers/formats/foreign_fields.h"
 #include "checkers/formats/history_io_fields.h"
 #include "checkers/formats/timestamp.h"
-#include "checkers/base/formatting.h"
 
 namespace assay {
 namespace {

@@ -9,9 +9,9 @@
 #include <unordered_set>
 
 #include "checkers/base/json_parser.h"
+#include "checkers/formats/reading_notes.h"
 #include "checkers/formats/record_mapping.h"
 #include "checkers/history/history_io.h"
-#include "checkers/formats/reading_notes.h"
 
 namespace assay {
 

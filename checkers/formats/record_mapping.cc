@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "checkers/base/text_encoding.h"
 #include "checkers/base/formatting.h"
+#include "checkers/base/text_encoding.h"
 
 namespace assay {
 namespace {

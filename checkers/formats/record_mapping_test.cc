@@ -2,8 +2,8 @@
 #include <gtest/gtest.h>
 
 #include "checkers/base/formatting.h"
-#include "checkers/history/history_io.h"
 #include "checkers/formats/reading_notes.h"
+#include "checkers/history/history_io.h"
 
 namespace assay {
 namespace {

@@ -1,8 +1,8 @@
 #include "checkers/formats/side_steps.h"
 
+#include "checkers/base/formatting.h"
 #include "checkers/formats/elle_forms.h"
 #include "checkers/formats/foreign_fields.h"
-#include "checkers/base/formatting.h"
 #include "checkers/history/message_calls.h"
 
 namespace assay {

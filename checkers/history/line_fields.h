@@ -2,9 +2,9 @@
 // them.
 #pragma once
 
+#include "checkers/base/json_fields.h"
 #include "checkers/history/action_calls.h"
 #include "checkers/history/fill_records.h"
-#include "checkers/base/json_fields.h"
 #include "checkers/history/stalls.h"
 
 namespace assay {

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "checkers/timeline/owed.h"
 #include "checkers/testing/test_history.h"
+#include "checkers/timeline/owed.h"
 
 namespace assay {
 namespace {

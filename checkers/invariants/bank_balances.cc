@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <map>
 
+#include "checkers/base/formatting.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/claims/consistency_model.h"
-#include "checkers/base/formatting.h"
 #include "checkers/formats/independent_keys.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"

@@ -3,6 +3,8 @@
 #include <map>
 
 #include "checkers/anomalies.h"
+#include "checkers/base/formatting.h"
+#include "checkers/claims/item_id.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/requests.h"
 #include "checkers/cluster/shortfall.h"
@@ -10,12 +12,10 @@
 #include "checkers/facts.h"
 #include "checkers/findings.h"
 #include "checkers/history/fill_records.h"
-#include "checkers/base/formatting.h"
-#include "checkers/claims/item_id.h"
-#include "checkers/timeline/owed.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/root_cause.h"
+#include "checkers/timeline/owed.h"
 #include "checkers/words.h"
 
 namespace assay {

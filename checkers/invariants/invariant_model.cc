@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/check_model.h"
 #include "checkers/base/formatting.h"
+#include "checkers/check_model.h"
 #include "checkers/history/unfinished.h"
 #include "checkers/messaging/log_events.h"
 #include "checkers/words.h"

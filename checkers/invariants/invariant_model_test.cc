@@ -6,8 +6,8 @@
 #include <set>
 
 #include "checkers/base/formatting.h"
-#include "checkers/history/history_io.h"
 #include "checkers/base/rng.h"
+#include "checkers/history/history_io.h"
 #include "checkers/testing/test_history.h"
 
 namespace assay {

@@ -11,8 +11,8 @@
 #include <algorithm>
 
 #include "checkers/anomalies.h"
-#include "checkers/claims/claimed.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/unfinished.h"
 #include "checkers/invariants/invariant_model.h"

@@ -6,8 +6,8 @@
 #include <unordered_set>
 
 #include "checkers/anomalies.h"
-#include "checkers/claims/claimed.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/rules.h"
 

@@ -14,8 +14,8 @@
 #include <unordered_map>
 #include <utility>
 
-#include "checkers/claims/claimed.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/history/unfinished.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/invariants/invariant_model.h"

@@ -5,10 +5,10 @@
 #include <filesystem>
 #include <fstream>
 
+#include "checkers/base/rng.h"
 #include "checkers/checker.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/message_calls.h"
-#include "checkers/base/rng.h"
 
 namespace assay::messaging {
 namespace {

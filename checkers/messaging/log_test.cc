@@ -5,8 +5,8 @@
 
 #include "checkers/checker.h"
 #include "checkers/history/message_calls.h"
-#include "checkers/testing/test_history.h"
 #include "checkers/testing/message_histories.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/testing/testing_verdicts.h"
 
 namespace assay::messaging {

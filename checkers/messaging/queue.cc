@@ -10,8 +10,8 @@
 // sorting by time, the time is linear. queue_test.cc has the brute-force oracle.
 #include <algorithm>
 
-#include "checkers/check_model.h"
 #include "checkers/base/formatting.h"
+#include "checkers/check_model.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/unfinished.h"
 #include "checkers/history/vocabulary.h"

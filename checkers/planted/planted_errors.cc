@@ -2,10 +2,10 @@
 
 #include <set>
 
+#include "checkers/claims/topology.h"
 #include "checkers/history/api_call.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/own_calls.h"
-#include "checkers/claims/topology.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
 #include "checkers/planted/planter.h"

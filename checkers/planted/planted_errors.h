@@ -10,8 +10,8 @@
 #include <optional>
 #include <vector>
 
-#include "checkers/history/history.h"
 #include "checkers/base/rng.h"
+#include "checkers/history/history.h"
 #include "checkers/planted/planted_kind.h"
 
 namespace assay {

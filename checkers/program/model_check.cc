@@ -7,10 +7,10 @@
 #include <numeric>
 #include <thread>
 
+#include "checkers/base/formatting.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/fact_table.h"
 #include "checkers/findings.h"
-#include "checkers/claims/claimed.h"
-#include "checkers/base/formatting.h"
 #include "checkers/linearizable/generic/part_verdicts.h"
 #include "checkers/linearizable/parallel.h"
 #include "checkers/linearizable/part_summary.h"

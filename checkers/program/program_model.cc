@@ -1,8 +1,8 @@
 #include "checkers/program/program_model.h"
 
+#include "checkers/base/unused_members.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/history/own_calls.h"
-#include "checkers/base/unused_members.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay::own_workload {

@@ -2,9 +2,9 @@
 // or the checker of one of Jepsen's workloads. The verdict has one child, named after the workload.
 #include <algorithm>
 
+#include "checkers/base/formatting.h"
 #include "checkers/check_model.h"
 #include "checkers/findings.h"
-#include "checkers/base/formatting.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/program/alterations.h"

@@ -5,8 +5,8 @@
 #include <functional>
 #include <vector>
 
-#include "checkers/history/history_io.h"
 #include "checkers/base/rng.h"
+#include "checkers/history/history_io.h"
 
 namespace assay::messaging {
 

@@ -5,8 +5,8 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/rng.h"
-#include "checkers/testing/test_history.h"
 #include "checkers/testing/oracles.h"
+#include "checkers/testing/test_history.h"
 
 namespace assay::small_registers {
 

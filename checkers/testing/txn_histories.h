@@ -5,8 +5,8 @@
 #include <map>
 #include <vector>
 
-#include "checkers/history/history.h"
 #include "checkers/base/rng.h"
+#include "checkers/history/history.h"
 #include "checkers/txn/isolation.h"
 
 namespace assay::txn {

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
-#include "checkers/history/message_calls.h"
 #include "checkers/claims/routing.h"
+#include "checkers/history/message_calls.h"
 
 namespace assay {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "checkers/testing/test_history.h"
 #include "checkers/testing/run_script.h"
+#include "checkers/testing/test_history.h"
 
 namespace assay {
 namespace {

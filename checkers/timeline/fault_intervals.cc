@@ -3,12 +3,12 @@
 #include <map>
 #include <set>
 
-#include "checkers/history/action_calls.h"
-#include "checkers/timeline/answered_pauses.h"
-#include "checkers/claims/fault_traits.h"
-#include "checkers/history/rules.h"
 #include "checkers/base/symbols_in.h"
+#include "checkers/claims/fault_traits.h"
+#include "checkers/history/action_calls.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/timeline/answered_pauses.h"
 #include "checkers/timeline/voters.h"
 
 namespace assay {

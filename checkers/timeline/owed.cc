@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/timeline/backoff.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/claims/fault_traits.h"
 #include "checkers/history/stalls.h"
+#include "checkers/timeline/backoff.h"
 
 namespace assay {
 namespace {

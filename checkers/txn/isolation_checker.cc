@@ -1,8 +1,8 @@
 // isolation: the transactions satisfy the claimed consistency models.
 #include <algorithm>
 
-#include "checkers/findings.h"
 #include "checkers/base/formatting.h"
+#include "checkers/findings.h"
 #include "checkers/registry.h"
 #include "checkers/txn/analysis.h"
 #include "checkers/txn/atomic_reads.h"

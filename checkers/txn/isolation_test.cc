@@ -1,9 +1,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "checkers/base/formatting.h"
 #include "checkers/checker.h"
 #include "checkers/facts.h"
-#include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
 #include "checkers/testing/txn_histories.h"
 

@@ -2,8 +2,8 @@
 // infos and every order of commits, and replays them.
 #include <gtest/gtest.h>
 
-#include "checkers/txn/analysis.h"
 #include "checkers/testing/txn_histories.h"
+#include "checkers/txn/analysis.h"
 
 namespace assay::txn {
 namespace {

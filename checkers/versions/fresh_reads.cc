@@ -10,10 +10,10 @@
 
 #include "checkers/anomalies.h"
 #include "checkers/attempts.h"
-#include "checkers/findings.h"
+#include "checkers/base/formatting.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/claims/consistency_model.h"
-#include "checkers/base/formatting.h"
+#include "checkers/findings.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"

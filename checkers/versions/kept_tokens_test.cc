@@ -5,8 +5,8 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
-#include "checkers/testing/test_history.h"
 #include "checkers/registry.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/testing/versioned_oracle.h"
 
 namespace assay::kept_tokens_test {

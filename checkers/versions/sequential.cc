@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <map>
 
-#include "checkers/findings.h"
-#include "checkers/claims/claimed.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claimed.h"
+#include "checkers/findings.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/versions/sequential_search.h"

@@ -3,12 +3,12 @@
 #include <array>
 #include <map>
 
-#include "checkers/facts.h"
 #include "checkers/base/formatting.h"
 #include "checkers/base/rng.h"
-#include "checkers/testing/test_history.h"
+#include "checkers/facts.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
+#include "checkers/testing/test_history.h"
 
 namespace assay::sequential {
 namespace {

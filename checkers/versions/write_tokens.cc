@@ -4,8 +4,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "checkers/claims/claimed.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claimed.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay::revisions {

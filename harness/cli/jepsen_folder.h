@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "checkers/formats/jepsen_run.h"
 #include "checkers/foreign/checking.h"
+#include "checkers/formats/jepsen_run.h"
 
 namespace assay {
 

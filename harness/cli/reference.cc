@@ -1,8 +1,8 @@
 #include "harness/cli/reference.h"
 
-#include "checkers/claims/claim_info.h"
 #include "checkers/base/formatting.h"
 #include "checkers/base/json_text.h"
+#include "checkers/claims/claim_info.h"
 #include "harness/cli/glossary.h"
 #include "harness/cli/help.h"
 #include "nemesis/nemesis.h"

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/episode_lines.h"
 #include "checkers/base/formatting.h"
 #include "checkers/base/json_text.h"
+#include "checkers/history/episode_lines.h"
 #include "checkers/words.h"
 #include "harness/cli/help.h"
 #include "harness/plan/recovery.h"

@@ -4,8 +4,8 @@
 #include <filesystem>
 
 #include "checkers/base/formatting.h"
-#include "checkers/history/history_io.h"
 #include "checkers/base/json_text.h"
+#include "checkers/history/history_io.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/conclude.h"
 #include "harness/suite/recording/night_state.h"

@@ -5,10 +5,10 @@
 #include <filesystem>
 #include <fstream>
 
-#include "checkers/fact_table.h"
 #include "checkers/base/formatting.h"
-#include "checkers/history/own_calls.h"
 #include "checkers/base/rng.h"
+#include "checkers/fact_table.h"
+#include "checkers/history/own_calls.h"
 #include "checkers/registry.h"
 #include "harness/e2e/program.h"
 #include "harness/plan/piped_program.h"

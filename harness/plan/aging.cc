@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "checkers/history/api_call.h"
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claims.h"
+#include "checkers/history/api_call.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/episodes.h"
 #include "nemesis/selection.h"

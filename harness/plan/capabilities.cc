@@ -1,7 +1,7 @@
 #include "harness/plan/capabilities.h"
 
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claims.h"
 #include "nemesis/faults/clock.h"
 #include "nemesis/networks.h"
 #include "nemesis/selection.h"

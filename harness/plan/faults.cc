@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
 #include "checkers/base/unmatched_name.h"
+#include "checkers/claims/claims.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/episodes.h"
 #include "harness/plan/settings.h"

@@ -1,10 +1,10 @@
 // The history's header: what the checkers must know of a plan.
 #include <algorithm>
 
+#include "checkers/claims/claims.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/fact_table.h"
 #include "checkers/history/api_call.h"
-#include "checkers/claims/claims.h"
 #include "checkers/history/episode_lines.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/rules.h"

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "checkers/base/option_role.h"
 #include "checkers/claims/claims.h"
 #include "checkers/history/fill_records.h"
 #include "checkers/history/message_calls.h"
-#include "checkers/base/option_role.h"
 #include "checkers/history/spaces.h"
 #include "harness/plan/episodes.h"
 #include "nemesis/selection.h"

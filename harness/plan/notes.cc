@@ -4,11 +4,11 @@
 #include <functional>
 #include <ranges>
 
+#include "checkers/base/formatting.h"
+#include "checkers/base/option_role.h"
 #include "checkers/claims/claims.h"
 #include "checkers/history/fill_records.h"
-#include "checkers/base/formatting.h"
 #include "checkers/history/message_calls.h"
-#include "checkers/base/option_role.h"
 #include "checkers/history/vocabulary.h"
 #include "nemesis/selection.h"
 

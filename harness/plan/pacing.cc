@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"

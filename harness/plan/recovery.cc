@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/cluster/recovery_time.h"
 #include "checkers/claims/claims.h"
+#include "checkers/cluster/recovery_time.h"
 #include "harness/plan/plan.h"
 
 namespace assay {

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
 #include "checkers/base/rng.h"
+#include "checkers/claims/claims.h"
 #include "nemesis/nemesis.h"
 
 namespace assay {

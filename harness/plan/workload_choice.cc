@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claims.h"
 #include "harness/plan/piped_program.h"
 #include "harness/plan/settings.h"
 #include "nemesis/selection.h"

@@ -4,8 +4,8 @@
 #include <deque>
 #include <set>
 
-#include "checkers/cluster/requests.h"
 #include "checkers/claims/routing.h"
+#include "checkers/cluster/requests.h"
 #include "workloads/churn.h"
 
 namespace assay {

@@ -3,11 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/history/audit_write.h"
 #include "checkers/base/formatting.h"
 #include "checkers/claims/routing.h"
-#include "checkers/testing/test_history.h"
+#include "checkers/history/audit_write.h"
 #include "checkers/registry.h"
+#include "checkers/testing/test_history.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/gen/simulate.h"
 

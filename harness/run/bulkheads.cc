@@ -5,8 +5,8 @@
 #include <optional>
 #include <unordered_map>
 
-#include "checkers/history/op_classes.h"
 #include "checkers/claims/routing.h"
+#include "checkers/history/op_classes.h"
 
 namespace assay {
 namespace {

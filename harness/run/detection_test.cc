@@ -14,8 +14,8 @@ TEST_F(Detection, NoErrorPassesInAWorkloadOfTheBundledStore) {
   for (seed_ = first; seed_ <= last; ++seed_)
     for (const std::string& name : names)
       if (!test("raft", name)) left_out.insert(name);
-  // harness/testing/oracle has logs and queues. No simulated store has leases or keys that expire, so
-  // lease_test.cc and ttl_test.cc have those.
+  // harness/testing/oracle has logs and queues. No simulated store has leases or keys that expire,
+  // so lease_test.cc and ttl_test.cc have those.
   EXPECT_EQ(left_out, (std::set<std::string>{"lease", "log", "queue", "ttl"}));
   EXPECT_EQ(kinds_.size(), std::size(kPlantedKindNames));
 }

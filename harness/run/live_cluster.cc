@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
+#include "checkers/base/formatting.h"
+#include "checkers/base/unmatched_name.h"
 #include "checkers/claims/claims.h"
 #include "checkers/history/episode_lines.h"
 #include "checkers/history/finding_kinds.h"
-#include "checkers/base/formatting.h"
 #include "checkers/history/stalls.h"
-#include "checkers/base/unmatched_name.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/run/readiness.h"
 #include "harness/run/set_up.h"

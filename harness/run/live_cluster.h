@@ -2,8 +2,8 @@
 // fill. On the Loop's thread.
 #pragma once
 
-#include "harness/run/fill/fill.h"
 #include "harness/run/backend.h"
+#include "harness/run/fill/fill.h"
 #include "harness/run/node_logs.h"
 #include "harness/run/observer.h"
 #include "results/files/code_coverage.h"

@@ -1,6 +1,6 @@
 // Real processes, on this machine or on SSH hosts, in real time.
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claims.h"
 #include "harness/run/backend.h"
 #include "harness/run/fail_fast.h"
 #include "harness/run/host_monitor.h"

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claims.h"
 #include "nemesis/selection.h"
 
 namespace assay {

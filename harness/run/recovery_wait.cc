@@ -4,9 +4,9 @@
 #include <map>
 #include <set>
 
+#include "checkers/claims/routing.h"
 #include "checkers/cluster/audit.h"
 #include "checkers/cluster/error_streaks.h"
-#include "checkers/claims/routing.h"
 
 namespace assay {
 namespace {

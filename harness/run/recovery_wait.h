@@ -4,8 +4,8 @@
 #include <functional>
 #include <vector>
 
-#include "checkers/timeline/cluster_view.h"
 #include "checkers/claims/topology.h"
+#include "checkers/timeline/cluster_view.h"
 #include "workloads/gen/generator.h"
 
 namespace assay {

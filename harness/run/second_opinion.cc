@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "checkers/base/formatting.h"
 #include "checkers/cluster/demand.h"
 #include "checkers/cluster/requests.h"
 #include "checkers/cluster/stuck_client.h"
-#include "checkers/base/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/run/repeated_read.h"

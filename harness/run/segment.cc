@@ -1,7 +1,7 @@
 #include "harness/run/segment.h"
 
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/recovery.h"
 #include "results/measure/performance.h"

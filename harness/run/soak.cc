@@ -2,18 +2,18 @@
 
 #include <filesystem>
 
+#include "checkers/base/formatting.h"
 #include "checkers/cluster/extent.h"
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/fact_table.h"
-#include "checkers/history/fill_records.h"
-#include "checkers/base/formatting.h"
 #include "checkers/foreign/checking.h"
+#include "checkers/history/fill_records.h"
 #include "harness/run/host_errands.h"
 #include "harness/signal_flag.h"
 #include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/findings.h"
-#include "results/report/markup.h"
 #include "results/measure/requirement.h"
+#include "results/report/markup.h"
 #include "targets/agent/files.h"
 
 namespace assay {
@@ -199,7 +199,8 @@ void Soak::sum_up(Verdict segment, const History& history, bool ends_cluster) {
   const Word word = segment.word();
   // A lost host costs the soak some time, as it costs a suite an attempt, and is no gap.
   if (word == Word::kUnknown)
-    segment.unchecked.push_back({lost_at_ != kNever ? FactKind::kSoak : FactKind::kGap, segment.reason});
+    segment.unchecked.push_back(
+        {lost_at_ != kNever ? FactKind::kSoak : FactKind::kGap, segment.reason});
   if (word == Word::kVacuous && has_single_fault_)
     segment.unchecked.push_back({FactKind::kAction, segment.reason});
   is_notable_ = !unchecked_in(segment).empty();

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "checkers/base/formatting.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/api_call.h"
 #include "checkers/history/audit_write.h"
-#include "checkers/claims/claims.h"
-#include "checkers/base/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"

@@ -6,10 +6,10 @@
 #include <fstream>
 
 #include "harness/suite/certify/certify.h"
-#include "harness/testing/testing_executor.h"
 #include "harness/suite/recording/records.h"
-#include "results/testing/testing_evidence.h"
+#include "harness/testing/testing_executor.h"
 #include "results/testing/temp_folder.h"
+#include "results/testing/testing_evidence.h"
 
 namespace assay {
 namespace {

@@ -7,14 +7,14 @@
 #include <fstream>
 #include <set>
 
-#include "checkers/fact_table.h"
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claims.h"
+#include "checkers/fact_table.h"
 #include "checkers/history/header_member.h"
 #include "checkers/history/history_io.h"
-#include "checkers/testing/test_history.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/planted/planted_errors.h"
+#include "checkers/testing/test_history.h"
 #include "harness/plan/plan.h"
 #include "harness/run/live_run.h"
 #include "results/testing/temp_folder.h"

@@ -1,7 +1,7 @@
 // Tries API calls and leases on a healthy cluster.
 #include "checkers/api/mismatch.h"
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claims.h"
 #include "harness/trial/steps.h"
 #include "targets/api/api_features.h"
 #include "workloads/api_call_maker.h"

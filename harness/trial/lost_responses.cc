@@ -1,8 +1,8 @@
 // The request reaches the server, and its response gets lost.
 #include <algorithm>
 
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/txn_steps.h"
 #include "harness/trial/steps.h"
 

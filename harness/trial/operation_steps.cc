@@ -1,7 +1,7 @@
 // Tries the optional operations of the client protocol on a healthy cluster.
+#include "checkers/base/formatting.h"
 #include "checkers/claims/claims.h"
 #include "checkers/history/fill_records.h"
-#include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"

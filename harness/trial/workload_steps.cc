@@ -1,7 +1,7 @@
 // The workloads that a description lists, each with one client and no faults.
-#include "checkers/cluster/demand.h"
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claims.h"
+#include "checkers/cluster/demand.h"
 #include "checkers/history/history_io.h"
 #include "checkers/registry.h"
 #include "harness/plan/workload_choice.h"

@@ -1,7 +1,7 @@
 // A file of a node is damaged on disk, and the node restarts. A store may refuse to start; it must
 // not go on without the damaged data. The heal restores the file, as from a backup.
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "nemesis/faults/node_fault.h"
 #include "nemesis/registry.h"

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/timeline/backoff.h"
 #include "checkers/claims/fault_traits.h"
+#include "checkers/timeline/backoff.h"
 #include "nemesis/schedule/episode_plan.h"
 #include "nemesis/schedule/log_moments.h"
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/history/op_classes.h"
 #include "checkers/claims/routing.h"
+#include "checkers/history/op_classes.h"
 #include "checkers/history/vocabulary.h"
 #include "workloads/gen/combinators.h"
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/history/episode_lines.h"
 #include "checkers/base/formatting.h"
+#include "checkers/history/episode_lines.h"
 #include "checkers/words.h"
 #include "results/assessment/guarantee_status.h"
 #include "results/assessment/incident_caveats.h"

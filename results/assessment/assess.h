@@ -13,10 +13,10 @@
 #include <vector>
 
 #include "results/assessment/evidence.h"
+#include "results/assessment/failure_summary.h"
 #include "results/assessment/failures.h"
 #include "results/assessment/inventory.h"
 #include "results/assessment/obligations.h"
-#include "results/assessment/failure_summary.h"
 #include "results/files/known_failures.h"
 
 namespace assay {

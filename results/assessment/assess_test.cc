@@ -6,8 +6,8 @@
 #include "checkers/base/json_text.h"
 #include "checkers/base/rng.h"
 #include "results/assessment/reservations.h"
-#include "results/testing/testing_evidence.h"
 #include "results/stored/evidence_json.h"
+#include "results/testing/testing_evidence.h"
 
 namespace assay::assess_test {
 namespace {

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "checkers/checker.h"
+#include "checkers/claims/item_id.h"
 #include "checkers/cluster/incidents.h"
 #include "checkers/cluster/power_losses.h"
-#include "checkers/claims/item_id.h"
 #include "checkers/planted/planted_kind.h"
 #include "results/assessment/findings.h"
 #include "results/assessment/obligations.h"

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "results/assessment/evidence.h"
-#include "results/assessment/symptom.h"
 #include "results/assessment/failure_summary.h"
+#include "results/assessment/symptom.h"
 #include "results/files/known_failures.h"
 
 namespace assay {

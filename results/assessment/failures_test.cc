@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "checkers/anomalies.h"
-#include "results/testing/testing_evidence.h"
 #include "results/stored/evidence_json.h"
+#include "results/testing/testing_evidence.h"
 
 namespace assay::failures_test {
 namespace {

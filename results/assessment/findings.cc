@@ -4,9 +4,9 @@
 #include <set>
 
 #include "checkers/anomalies.h"
+#include "checkers/base/formatting.h"
 #include "checkers/cluster/soak.h"
 #include "checkers/episode_context.h"
-#include "checkers/base/formatting.h"
 #include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/crash_name.h"
 

@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "checkers/cluster/count_names.h"
-#include "results/testing/testing_evidence.h"
 #include "results/stored/evidence_json.h"
+#include "results/testing/testing_evidence.h"
 
 namespace assay::incident_caveats_test {
 namespace {

@@ -1,9 +1,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/history/episode_lines.h"
 #include "checkers/base/json_text.h"
 #include "checkers/claims/topology.h"
+#include "checkers/history/episode_lines.h"
 #include "results/testing/testing_evidence.h"
 
 namespace assay::testing_evidence {

@@ -2,16 +2,16 @@
 
 #include <algorithm>
 
-#include "checkers/history/api_call.h"
+#include "checkers/base/formatting.h"
+#include "checkers/base/time.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/claims/claims.h"
 #include "checkers/claims/consistency_model.h"
-#include "checkers/base/formatting.h"
 #include "checkers/claims/item_id.h"
+#include "checkers/claims/topology.h"
+#include "checkers/history/api_call.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/own_calls.h"
-#include "checkers/base/time.h"
-#include "checkers/claims/topology.h"
 #include "checkers/history/vocabulary.h"
 #include "results/files/json_lists.h"
 

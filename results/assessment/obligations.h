@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/fault_effect.h"
 #include "checkers/base/value.h"
+#include "checkers/history/fault_effect.h"
 #include "results/assessment/guarantee.h"
 
 namespace assay {

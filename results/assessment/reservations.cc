@@ -1,7 +1,7 @@
 #include "results/assessment/reservations.h"
 
-#include "checkers/fact_table.h"
 #include "checkers/base/formatting.h"
+#include "checkers/fact_table.h"
 #include "checkers/words.h"
 #include "results/assessment/incident_caveats.h"
 

@@ -2,8 +2,8 @@
 // is no evidence, and `assay verify` does not read it.
 #pragma once
 
-#include "checkers/history/code_events.h"
 #include "checkers/base/error.h"
+#include "checkers/history/code_events.h"
 
 namespace assay {
 

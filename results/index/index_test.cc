@@ -8,9 +8,9 @@
 #include "results/index/page.h"
 #include "results/index/suites.h"
 #include "results/index/trends.h"
-#include "results/testing/testing_chromium.h"
 #include "results/stored/store.h"
 #include "results/testing/temp_folder.h"
+#include "results/testing/testing_chromium.h"
 
 namespace assay {
 namespace {

@@ -11,15 +11,15 @@
 #include <thread>
 #include <tuple>
 
-#include "checkers/cluster/count_names.h"
-#include "checkers/fact_table.h"
 #include "checkers/base/formatting.h"
 #include "checkers/base/json_text.h"
+#include "checkers/cluster/count_names.h"
+#include "checkers/fact_table.h"
 #include "checkers/history/vocabulary.h"
 #include "results/assessment/findings.h"
 #include "results/files/files.h"
-#include "results/index/suites.h"
 #include "results/files/schema.h"
+#include "results/index/suites.h"
 #include "results/stored/store.h"
 
 namespace assay {

@@ -2,11 +2,11 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/claims/claimed.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claimed.h"
+#include "results/files/run_info.h"
 #include "results/measure/comparison.h"
 #include "results/report/markup.h"
-#include "results/files/run_info.h"
 
 namespace assay {
 namespace {

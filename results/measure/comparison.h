@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "results/assessment/assess.h"
-#include "results/report/document.h"
 #include "results/measure/requirement.h"
 #include "results/measure/significance.h"
+#include "results/report/document.h"
 
 namespace assay {
 

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <set>
 
+#include "checkers/base/formatting.h"
 #include "checkers/cluster/demand.h"
 #include "checkers/cluster/resource_growth.h"
 #include "checkers/history/fill_records.h"
-#include "checkers/base/formatting.h"
-#include "results/report/markup.h"
 #include "results/measure/restart_times.h"
 #include "results/measure/write_effects.h"
+#include "results/report/markup.h"
 
 namespace assay {
 namespace {

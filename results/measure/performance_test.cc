@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "checkers/cluster/resource_growth.h"
 #include "checkers/base/formatting.h"
+#include "checkers/cluster/resource_growth.h"
 #include "checkers/testing/test_history.h"
 
 namespace assay::performance_test {

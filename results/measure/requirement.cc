@@ -5,8 +5,8 @@
 #include <cmath>
 #include <functional>
 
-#include "checkers/cluster/soak.h"
 #include "checkers/base/formatting.h"
+#include "checkers/cluster/soak.h"
 #include "results/report/markup.h"
 
 namespace assay {

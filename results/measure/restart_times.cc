@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "checkers/cluster/demand.h"
 #include "checkers/claims/routing.h"
 #include "checkers/claims/topology.h"
+#include "checkers/cluster/demand.h"
 
 namespace assay {
 namespace {

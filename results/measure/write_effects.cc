@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/cluster/demand.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/claims/fault_traits.h"
 #include "checkers/claims/routing.h"
+#include "checkers/cluster/demand.h"
 
 namespace assay {
 namespace {

@@ -1,9 +1,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "results/files/schema.h"
 #include "results/testing/sample_certificate.h"
 #include "results/testing/well_formed.h"
-#include "results/files/schema.h"
 
 namespace assay::certificate_test {
 namespace {

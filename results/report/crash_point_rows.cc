@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/cluster/crash_points.h"
 #include "checkers/base/formatting.h"
+#include "checkers/cluster/crash_points.h"
 
 namespace assay::report {
 

@@ -5,8 +5,8 @@
 #include <cctype>
 #include <filesystem>
 
-#include "checkers/cluster/node_exits.h"
 #include "checkers/base/formatting.h"
+#include "checkers/cluster/node_exits.h"
 #include "results/report/html_elements.h"
 #include "results/report/markup.h"
 

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "checkers/history/history.h"
-#include "results/report/document.h"
 #include "results/files/run_info.h"
+#include "results/report/document.h"
 
 namespace assay::report {
 

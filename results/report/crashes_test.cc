@@ -5,9 +5,9 @@
 
 #include <fstream>
 
-#include "checkers/testing/test_history.h"
 #include "checkers/registry.h"
 #include "checkers/testing/run_script.h"
+#include "checkers/testing/test_history.h"
 #include "results/report/html.h"
 #include "results/report/markdown.h"
 #include "results/report/text.h"

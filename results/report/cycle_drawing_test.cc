@@ -3,8 +3,8 @@
 
 #include "checkers/history/history_io.h"
 #include "results/report/html.h"
-#include "results/testing/testing_chromium.h"
 #include "results/stored/verdict_json.h"
+#include "results/testing/testing_chromium.h"
 
 namespace assay {
 namespace {

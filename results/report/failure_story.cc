@@ -6,11 +6,11 @@
 #include <span>
 
 #include "checkers/affected_nodes.h"
-#include "checkers/episode_context.h"
-#include "checkers/claims/fault_traits.h"
-#include "checkers/history/fill_records.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/fault_traits.h"
 #include "checkers/claims/topology.h"
+#include "checkers/episode_context.h"
+#include "checkers/history/fill_records.h"
 #include "checkers/words.h"
 #include "results/report/drawings.h"
 #include "results/report/file_words.h"

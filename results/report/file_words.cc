@@ -1,9 +1,9 @@
 #include "results/report/file_words.h"
 
 #include "checkers/base/formatting.h"
-#include "checkers/history/history_io.h"
 #include "checkers/formats/independent_keys.h"
 #include "checkers/formats/reading_notes.h"
+#include "checkers/history/history_io.h"
 
 namespace assay::report {
 

@@ -1,8 +1,8 @@
 // What a finding says of its episode and of the node that served, from a history to the pages.
 #include <gmock/gmock.h>
 
-#include "checkers/episode_context.h"
 #include "checkers/base/formatting.h"
+#include "checkers/episode_context.h"
 #include "checkers/testing/test_history.h"
 #include "results/assessment/failure_summary.h"
 #include "results/report/failure_story.h"

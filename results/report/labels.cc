@@ -1,7 +1,7 @@
 #include "results/report/labels.h"
 
-#include "checkers/facts.h"
 #include "checkers/base/formatting.h"
+#include "checkers/facts.h"
 #include "checkers/history/spaces.h"
 #include "results/report/run_facts.h"
 #include "results/report/witness_context.h"

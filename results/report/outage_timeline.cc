@@ -4,8 +4,8 @@
 #include <map>
 #include <set>
 
-#include "checkers/history/api_call.h"
 #include "checkers/base/formatting.h"
+#include "checkers/history/api_call.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/own_calls.h"
 #include "results/report/fault_reach.h"

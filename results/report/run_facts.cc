@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
+#include "results/files/text_map.h"
 #include "results/measure/performance.h"
 #include "results/report/groups_text.h"
 #include "results/report/headline.h"
 #include "results/report/markup.h"
-#include "results/files/text_map.h"
 
 namespace assay::report {
 namespace {

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "results/report/digest.h"
 #include "results/files/run_info.h"
+#include "results/report/digest.h"
 
 namespace assay::report {
 

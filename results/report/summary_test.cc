@@ -2,20 +2,20 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/facts.h"
 #include "checkers/base/formatting.h"
-#include "checkers/history/history_io.h"
 #include "checkers/base/json_text.h"
-#include "checkers/testing/test_history.h"
+#include "checkers/facts.h"
+#include "checkers/history/history_io.h"
 #include "checkers/testing/run_script.h"
+#include "checkers/testing/test_history.h"
 #include "results/assessment/findings.h"
 #include "results/report/fault_reach.h"
 #include "results/report/html.h"
 #include "results/report/html_sections.h"
 #include "results/report/markdown.h"
 #include "results/report/outage_timeline.h"
-#include "results/testing/sample_run.h"
 #include "results/report/text.h"
+#include "results/testing/sample_run.h"
 
 namespace assay::summary_test {
 namespace {

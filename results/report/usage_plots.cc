@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/cluster/soak.h"
 #include "checkers/base/formatting.h"
+#include "checkers/cluster/soak.h"
 #include "results/report/axis.h"
 #include "results/report/html_elements.h"
 #include "results/report/markup.h"

@@ -7,16 +7,16 @@
 #include <set>
 #include <sstream>
 
-#include "checkers/episode_context.h"
 #include "checkers/base/formatting.h"
+#include "checkers/episode_context.h"
 #include "checkers/history/stalls.h"
 #include "checkers/serving_node.h"
-#include "results/measure/anomaly_time.h"
 #include "results/assessment/anomaly_kinds.h"
+#include "results/measure/anomaly_time.h"
 #include "results/report/fault_reach.h"
 #include "results/report/markup.h"
-#include "results/report/words.h"
 #include "results/report/unusual_lines.h"
+#include "results/report/words.h"
 
 namespace assay::report {
 namespace {

@@ -4,10 +4,10 @@
 #include <filesystem>
 #include <sstream>
 
-#include "checkers/checker.h"
 #include "checkers/base/formatting.h"
 #include "checkers/base/option_role.h"
 #include "checkers/base/settings_reader.h"
+#include "checkers/checker.h"
 #include "results/measure/requirement.h"
 
 namespace assay::option_syntax {

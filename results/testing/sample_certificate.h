@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "results/testing/testing_evidence.h"
 #include "results/assessment/certificate.h"
+#include "results/testing/testing_evidence.h"
 
 namespace assay::sample {
 

@@ -1,8 +1,8 @@
 // The features of the key-value API that a run may use.
 #pragma once
 
-#include "checkers/history/api_call.h"
 #include "checkers/claims/claims.h"
+#include "checkers/history/api_call.h"
 #include "targets/api/target.h"
 
 namespace assay {

@@ -8,8 +8,8 @@
 #include <set>
 #include <span>
 
-#include "targets/testing/testing_calls.h"
 #include "targets/testing/test_support.h"
+#include "targets/testing/testing_calls.h"
 
 namespace assay::agent::differential {
 

@@ -3,9 +3,9 @@
 #include <gtest/gtest.h>
 
 #include "checkers/check_model.h"
-#include "checkers/testing/test_history.h"
 #include "checkers/linearizable/generic/general_search.h"
 #include "checkers/models/registry.h"
+#include "checkers/testing/test_history.h"
 #include "checkers/testing/testing_toys.h"
 
 namespace assay::linearizable {

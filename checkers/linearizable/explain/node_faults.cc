@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/claims/fault_traits.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/fault_traits.h"
 #include "checkers/serving_node.h"
 #include "checkers/words.h"
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 
-#include "checkers/facts.h"
 #include "checkers/base/formatting.h"
+#include "checkers/facts.h"
 #include "checkers/linearizable/register/judge.h"
 #include "checkers/planted/planted_errors.h"
 

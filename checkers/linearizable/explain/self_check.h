@@ -6,9 +6,9 @@
 #include <map>
 #include <vector>
 
+#include "checkers/base/rng.h"
 #include "checkers/checker.h"
 #include "checkers/history/history.h"
-#include "checkers/base/rng.h"
 #include "checkers/linearizable/register/key_history.h"
 #include "checkers/planted/planted_kind.h"
 

@@ -7,14 +7,14 @@
 #include <functional>
 #include <string>
 
-#include "checkers/facts.h"
 #include "checkers/base/formatting.h"
-#include "checkers/testing/test_history.h"
+#include "checkers/facts.h"
 #include "checkers/linearizable/linearizable.h"
 #include "checkers/linearizable/register/judge.h"
 #include "checkers/testing/oracles.h"
 #include "checkers/testing/random_histories.h"
 #include "checkers/testing/small_registers.h"
+#include "checkers/testing/test_history.h"
 
 namespace assay::linearizable::self_check_test {
 namespace {

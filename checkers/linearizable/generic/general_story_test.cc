@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 
-#include "checkers/checker.h"
 #include "checkers/base/formatting.h"
+#include "checkers/checker.h"
 #include "checkers/testing/test_history.h"
 
 namespace assay::linearizable {

@@ -1,4 +1,5 @@
-// The fill, the soak and lists of versions, on the simulated store. harness/testing/oracle has the flaws.
+// The fill, the soak and lists of versions, on the simulated store. harness/testing/oracle has the
+// flaws.
 #include <gmock/gmock.h>
 
 #include <csignal>

@@ -2,13 +2,13 @@
 #include <atomic>
 #include <set>
 
-#include "checkers/checker.h"
 #include "checkers/base/formatting.h"
-#include "checkers/history/header_member.h"
 #include "checkers/base/rng.h"
-#include "checkers/testing/test_history.h"
+#include "checkers/checker.h"
+#include "checkers/history/header_member.h"
 #include "checkers/history/unfinished.h"
 #include "checkers/models/registry.h"
+#include "checkers/testing/test_history.h"
 #include "harness/e2e/sim/testing_simulation.h"
 
 namespace assay::e2e::cut_histories_test {

@@ -1,6 +1,6 @@
 // Generated and scripted episodes, from the command line.
-#include "checkers/history/episode_lines.h"
 #include "checkers/base/json_text.h"
+#include "checkers/history/episode_lines.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/e2e/sim/testing_simulation.h"
 

@@ -4,8 +4,8 @@
 #include <filesystem>
 #include <set>
 
-#include "checkers/cluster/partner_faults.h"
 #include "checkers/base/formatting.h"
+#include "checkers/cluster/partner_faults.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/e2e/sim/testing_simulation.h"
 

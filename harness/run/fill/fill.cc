@@ -2,15 +2,15 @@
 
 #include <algorithm>
 
+#include "checkers/base/formatting.h"
 #include "checkers/claims/claims.h"
 #include "checkers/history/finding_kinds.h"
-#include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/leased_reads.h"
 #include "checkers/words.h"
+#include "harness/plan/recovery.h"
 #include "harness/run/fill/exercise.h"
 #include "harness/run/fill/fill_writer.h"
-#include "harness/plan/recovery.h"
 #include "harness/run/observer.h"
 #include "targets/backends/cluster/node_cluster.h"
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "checkers/cluster/demand.h"
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claims.h"
+#include "checkers/cluster/demand.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <ranges>
 
-#include "checkers/cluster/requests.h"
 #include "checkers/base/formatting.h"
+#include "checkers/cluster/requests.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/words.h"
 #include "harness/run/fill/failure_lead.h"

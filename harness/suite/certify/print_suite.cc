@@ -11,11 +11,11 @@
 #include "harness/suite/planning/unmatched_names.h"
 #include "harness/suite/recording/records.h"
 #include "harness/suite/rounds.h"
-#include "results/stored/evidence_json.h"
 #include "results/files/json_lists.h"
 #include "results/report/document.h"
 #include "results/report/inventory_lines.h"
 #include "results/report/markup.h"
+#include "results/stored/evidence_json.h"
 
 namespace assay {
 namespace {

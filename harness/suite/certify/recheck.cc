@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "checkers/cluster/harness_failure.h"
 #include "checkers/base/formatting.h"
-#include "checkers/history/own_calls.h"
+#include "checkers/cluster/harness_failure.h"
 #include "checkers/foreign/checking.h"
+#include "checkers/history/own_calls.h"
 #include "harness/plan/describe.h"
 #include "harness/plan/piped_program.h"
 #include "harness/suite/executing/executor.h"

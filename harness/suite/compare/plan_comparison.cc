@@ -5,15 +5,15 @@
 #include <filesystem>
 #include <sstream>
 
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
 #include "checkers/base/option_role.h"
 #include "checkers/base/settings_reader.h"
+#include "checkers/claims/claims.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/recording/suite_folder.h"
 #include "nemesis/selection.h"
-#include "results/report/markup.h"
 #include "results/measure/requirement.h"
+#include "results/report/markup.h"
 
 namespace assay {
 namespace {

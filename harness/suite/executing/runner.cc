@@ -5,8 +5,8 @@
 #include <map>
 #include <set>
 
-#include "checkers/history/episode_lines.h"
 #include "checkers/base/formatting.h"
+#include "checkers/history/episode_lines.h"
 #include "harness/plan/deadline.h"
 #include "harness/suite/executing/machine_load.h"
 #include "nemesis/nemesis.h"

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
 #include "checkers/base/option_role.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/episodes.h"

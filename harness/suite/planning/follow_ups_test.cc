@@ -5,14 +5,14 @@
 
 #include "checkers/base/formatting.h"
 #include "harness/suite/certify/certify.h"
-#include "harness/testing/testing_executor.h"
 #include "harness/suite/planning/probe.h"
 #include "harness/suite/planning/tracer_trials.h"
 #include "harness/suite/recording/records.h"
 #include "harness/suite/rounds.h"
+#include "harness/testing/testing_executor.h"
 #include "nemesis/faults/ext4.h"
-#include "results/testing/testing_evidence.h"
 #include "results/testing/temp_folder.h"
+#include "results/testing/testing_evidence.h"
 
 namespace assay {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claims.h"
 #include "harness/plan/aging.h"
 #include "harness/plan/episodes.h"
 #include "harness/suite/planning/case_fitter.h"

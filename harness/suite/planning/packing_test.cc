@@ -7,13 +7,13 @@
 
 #include "checkers/base/formatting.h"
 #include "harness/suite/certify/certify.h"
-#include "harness/testing/testing_executor.h"
 #include "harness/suite/planning/pack_spec.h"
 #include "harness/suite/planning/priorities.h"
 #include "harness/suite/recording/records.h"
 #include "harness/suite/rounds.h"
-#include "results/testing/testing_evidence.h"
+#include "harness/testing/testing_executor.h"
 #include "results/testing/temp_folder.h"
+#include "results/testing/testing_evidence.h"
 
 namespace assay {
 namespace {

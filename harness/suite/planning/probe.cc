@@ -2,8 +2,8 @@
 
 #include <unistd.h>
 
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claims.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/plan.h"
 #include "harness/run/examine.h"

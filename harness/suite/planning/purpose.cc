@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/claims/claims.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/episodes.h"
 #include "results/files/json_lists.h"

@@ -7,8 +7,8 @@
 #include "harness/suite/planning/load_sizing.h"
 #include "harness/suite/planning/priorities.h"
 #include "harness/suite/rounds.h"
-#include "results/testing/testing_evidence.h"
 #include "results/testing/temp_folder.h"
+#include "results/testing/testing_evidence.h"
 
 namespace assay {
 namespace {

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "checkers/claims/claims.h"
-#include "checkers/history/fill_records.h"
 #include "checkers/base/formatting.h"
 #include "checkers/base/option_role.h"
+#include "checkers/claims/claims.h"
+#include "checkers/history/fill_records.h"
 #include "harness/plan/episodes.h"
 #include "harness/plan/items.h"
 #include "harness/plan/roles.h"

@@ -4,9 +4,9 @@
 
 #include <fstream>
 
-#include "checkers/claims/claim_info.h"
 #include "checkers/base/json_text.h"
 #include "checkers/base/rng.h"
+#include "checkers/claims/claim_info.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/planning/priorities.h"
 #include "harness/testing/testing_property.h"

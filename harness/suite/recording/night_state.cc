@@ -8,8 +8,8 @@
 #include "checkers/base/json_text.h"
 #include "harness/suite/planning/purpose.h"
 #include "results/files/files.h"
-#include "results/report/markup.h"
 #include "results/files/schema.h"
+#include "results/report/markup.h"
 #include "results/stored/store.h"
 #include "results/stored/stored_forms.h"
 

@@ -5,8 +5,8 @@
 #include "checkers/base/formatting.h"
 #include "harness/plan/describe.h"
 #include "results/files/files.h"
-#include "results/report/certificate_lines.h"
 #include "results/files/text_map.h"
+#include "results/report/certificate_lines.h"
 
 namespace assay {
 namespace {

@@ -5,8 +5,8 @@
 #include <sstream>
 #include <utility>
 
-#include "checkers/history/episode_lines.h"
 #include "checkers/base/formatting.h"
+#include "checkers/history/episode_lines.h"
 #include "checkers/history/stalls.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/beside.h"
@@ -15,8 +15,8 @@
 #include "nemesis/faults/thread_stall.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/schedule/sequences.h"
-#include "results/measure/anomaly_time.h"
 #include "results/files/json_lists.h"
+#include "results/measure/anomaly_time.h"
 
 namespace assay {
 namespace {

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "checkers/claims/claim_types.h"
 #include "checkers/base/time.h"
+#include "checkers/claims/claim_types.h"
 
 namespace assay::oracle {
 

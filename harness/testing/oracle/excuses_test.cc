@@ -8,9 +8,9 @@
 #include <map>
 #include <set>
 
-#include "checkers/claims/claim_info.h"
 #include "checkers/base/formatting.h"
 #include "checkers/base/rng.h"
+#include "checkers/claims/claim_info.h"
 #include "checkers/history/rules.h"
 #include "checkers/testing/test_history.h"
 #include "harness/testing/testing_property.h"

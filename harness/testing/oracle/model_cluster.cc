@@ -2,8 +2,8 @@
 
 #include <csignal>
 
-#include "checkers/history/fill_records.h"
 #include "checkers/base/formatting.h"
+#include "checkers/history/fill_records.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/backends/sim/network.h"
 

@@ -5,8 +5,8 @@
 #include <map>
 #include <set>
 
-#include "checkers/history/op.h"
 #include "checkers/base/rng.h"
+#include "checkers/history/op.h"
 #include "harness/testing/oracle/design.h"
 #include "targets/api/loop.h"
 

@@ -6,8 +6,8 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/json_text.h"
-#include "harness/testing/oracle/testing_certify.h"
 #include "harness/suite/certify/certify.h"
+#include "harness/testing/oracle/testing_certify.h"
 #include "harness/testing/testing_property.h"
 
 namespace assay::oracle {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "checkers/fact_table.h"
 #include "checkers/base/formatting.h"
+#include "checkers/fact_table.h"
 #include "harness/testing/oracle/testing_certify.h"
 #include "harness/testing/testing_property.h"
 #include "results/assessment/triage.h"

@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "targets/testing/testing_loop.h"
 #include "targets/stores/kv/http/http_server.h"
+#include "targets/testing/testing_loop.h"
 
 namespace assay {
 namespace {

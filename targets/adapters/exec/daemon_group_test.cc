@@ -38,10 +38,9 @@ class DaemonGroup : public testing::Test {
   }
 
   void start(const std::string& server, const std::string& sentinel) {
-    const std::vector<std::string> argv =
-        exec::group_command({"server", {script("server", server), "redis.conf"}},
-                            {{"sentinel", {script("sentinel", sentinel), "sentinel.conf"}}},
-                            folder_ + "/lifeline");
+    const std::vector<std::string> argv = exec::group_command(
+        {"server", {script("server", server), "redis.conf"}},
+        {{"sentinel", {script("sentinel", sentinel), "sentinel.conf"}}}, folder_ + "/lifeline");
     std::vector<char*> words;
     for (const std::string& word : argv) words.push_back(const_cast<char*>(word.c_str()));
     words.push_back(nullptr);

@@ -3,8 +3,8 @@
 
 #include <fstream>
 
-#include "checkers/claims/claims.h"
 #include "checkers/base/json_text.h"
+#include "checkers/claims/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/testing/testing_paths.h"
 #include "targets/adapters/exec/exec_target.h"

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
+#include "checkers/base/formatting.h"
 #include "checkers/claims/claims.h"
 #include "checkers/claims/consistency_model.h"
-#include "checkers/base/formatting.h"
 
 namespace assay::exec {
 
@@ -50,9 +50,9 @@ Claims claims_with_settings(Claims claims, const Value& options, const TargetSet
 
 bool takes_any_text(const Value& option) {
   return option.is_object() &&
-         std::ranges::all_of(std::array{"values", "claims", "roles", "stress", "changeable", "range",
-                                        "draw"},
-                             [&](const char* list) { return option[list].is_null(); });
+         std::ranges::all_of(
+             std::array{"values", "claims", "roles", "stress", "changeable", "range", "draw"},
+             [&](const char* list) { return option[list].is_null(); });
 }
 
 std::vector<std::string> described_token_kinds(const Value& options) {

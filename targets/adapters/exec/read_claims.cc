@@ -2,10 +2,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "checkers/claims/claim_info.h"
 #include "checkers/base/formatting.h"
-#include "checkers/history/message_calls.h"
 #include "checkers/base/option_role.h"
+#include "checkers/claims/claim_info.h"
+#include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/description_reader.h"
@@ -40,8 +40,9 @@ void read_bounds(DescriptionReader& in, const Value& json, SettingInfo& option) 
                "expected the lower bound first, found " + bounds.to_json());
   if (!json["draw"].is_array()) return;
   option.compared = std::exchange(option.fallback, kDrawn);
-  option.summary += fmt::format(" (drawn: at random, {} to {})", json["draw"].as_array()[0].as_int(),
-                                json["draw"].as_array()[1].as_int());
+  option.summary +=
+      fmt::format(" (drawn: at random, {} to {})", json["draw"].as_array()[0].as_int(),
+                  json["draw"].as_array()[1].as_int());
 }
 
 void check_damage(DescriptionReader& in, const DamageClaim& claim) {

@@ -1,9 +1,9 @@
 // Reads a description's client, operations and workloads.
 #include <algorithm>
 
+#include "checkers/base/formatting.h"
 #include "checkers/history/api_call.h"
 #include "checkers/history/fill_records.h"
-#include "checkers/base/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/exec/description_reader.h"

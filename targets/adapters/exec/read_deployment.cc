@@ -3,9 +3,9 @@
 #include <filesystem>
 #include <set>
 
-#include "checkers/history/finding_kinds.h"
 #include "checkers/base/formatting.h"
 #include "checkers/base/unmatched_name.h"
+#include "checkers/history/finding_kinds.h"
 #include "targets/adapters/exec/description_reader.h"
 #include "targets/adapters/store_version.h"
 

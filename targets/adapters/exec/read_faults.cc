@@ -1,8 +1,8 @@
 // Reads a description's custom faults, actions, moments and membership commands.
 #include <algorithm>
 
-#include "checkers/claims/action_names.h"
 #include "checkers/base/formatting.h"
+#include "checkers/claims/action_names.h"
 #include "checkers/history/history.h"
 #include "targets/adapters/exec/daemon_faults.h"
 #include "targets/adapters/exec/description_reader.h"

@@ -2,8 +2,8 @@
 
 #include <random>
 
-#include "checkers/history/fill_records.h"
 #include "checkers/base/formatting.h"
+#include "checkers/history/fill_records.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/vocabulary.h"
 

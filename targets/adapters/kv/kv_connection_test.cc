@@ -4,8 +4,8 @@
 
 #include "checkers/testing/test_history.h"
 #include "targets/adapters/kv/kv_client.h"
-#include "targets/testing/testing_loop.h"
 #include "targets/stores/kv/http/http_server.h"
+#include "targets/testing/testing_loop.h"
 
 namespace assay {
 namespace {

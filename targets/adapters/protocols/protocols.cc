@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <regex>
 
-#include "checkers/history/fill_records.h"
 #include "checkers/base/formatting.h"
+#include "checkers/history/fill_records.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/exec/program_connector.h"
 #include "targets/adapters/exec/required_files.h"

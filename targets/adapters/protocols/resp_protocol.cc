@@ -19,8 +19,9 @@ class RespConnector : public exec::Connector {
   bool routes() const override { return routes_; }
   Result<void> fits(int nodes) const override {
     if (options_.wait < nodes) return {};
-    return input_error(fmt::format("{}.wait: expected at most {}, the replicas of {} nodes, found {}",
-                                   context_.owner, nodes - 1, nodes, options_.wait));
+    return input_error(
+        fmt::format("{}.wait: expected at most {}, the replicas of {} nodes, found {}",
+                    context_.owner, nodes - 1, nodes, options_.wait));
   }
 
   void begin(const Layout& layout, Nanos op_timeout, int) override {

@@ -6,8 +6,8 @@
 #include "checkers/testing/testing_paths.h"
 #include "targets/agent/code/uncalled.h"
 #include "targets/agent/process/child.h"
-#include "targets/testing/test_support.h"
 #include "targets/agent/trace/lock_sites.h"
+#include "targets/testing/test_support.h"
 #include "targets/testing/testing_prerequisites.h"
 
 namespace assay::agent {

@@ -11,8 +11,8 @@
 #include "targets/agent/disk/disk_mount.h"
 #include "targets/agent/disk/loop_disk.h"
 #include "targets/agent/disk/sync_relay.h"
-#include "targets/testing/testing_rules.h"
 #include "targets/testing/testing_prerequisites.h"
+#include "targets/testing/testing_rules.h"
 
 namespace assay::agent::differential {
 namespace {

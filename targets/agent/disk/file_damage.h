@@ -17,8 +17,8 @@
 #include <string>
 #include <vector>
 
-#include "checkers/claims/damage.h"
 #include "checkers/base/rng.h"
+#include "checkers/claims/damage.h"
 #include "targets/agent/fd.h"
 
 namespace assay::agent {

@@ -3,11 +3,11 @@
 
 #include "checkers/history/code_events.h"
 #include "checkers/testing/testing_paths.h"
-#include "targets/testing/agent_under_test.h"
 #include "targets/agent/process/proc_fs.h"
 #include "targets/agent/process/send_signal.h"
 #include "targets/agent/trace/tracer_link.h"
 #include "targets/agent/trace/tracer_program.h"
+#include "targets/testing/agent_under_test.h"
 #include "targets/testing/testing_prerequisites.h"
 
 namespace assay::agent {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "checkers/history/action_calls.h"
 #include "checkers/base/formatting.h"
+#include "checkers/history/action_calls.h"
 #include "targets/api/learner_membership.h"
 
 namespace assay {

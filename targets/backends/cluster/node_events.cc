@@ -1,6 +1,6 @@
 // What the nodes report: exits, log lines, elections and the trouble of their agents.
-#include "checkers/history/stalls.h"
 #include "checkers/base/unmatched_name.h"
+#include "checkers/history/stalls.h"
 #include "targets/backends/cluster/cluster_state.h"
 #include "targets/backends/cluster/sdk_output.h"
 

@@ -9,10 +9,10 @@
 #include "checkers/testing/testing_paths.h"
 #include "targets/agent/process/child.h"
 #include "targets/agent/process/send_signal.h"
-#include "targets/testing/testing_loop.h"
 #include "targets/backends/process/ssh/remote_node.h"
 #include "targets/backends/process/ssh/remote_shell.h"
 #include "targets/testing/test_sshd.h"
+#include "targets/testing/testing_loop.h"
 #include "targets/testing/testing_prerequisites.h"
 
 namespace assay::openssh_test {
