@@ -1,9 +1,9 @@
-assay_module(checkers_history FOLDERS base history claims timeline formats
+assay_module(checkers_history FOLDERS base+history+claims+timeline formats
              DEPS nlohmann_json::nlohmann_json assay::compression)
 set_source_files_properties(base/formatting.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
 assay_module(checkers
-             FOLDERS . api cluster foreign invariants messaging models planted program txn versions linearizable linearizable/direct
-                     linearizable/explain linearizable/generic linearizable/register
+             FOLDERS . cluster+foreign+planted invariants+versions+api+messaging txn+program+models
+                     linearizable+linearizable/direct+linearizable/explain+linearizable/generic+linearizable/register
              DEPS checkers_history
              # These search millions of states.
              OPTIMIZED linearizable/register/search_test.cc linearizable/register/unique_test.cc

@@ -1,9 +1,10 @@
 # First, because Ninja keeps this order, and would end with this large unit on one core.
-assay_module(harness_cli PLANTED FOLDERS cli DEPS harness results_index)
+assay_module(harness_cli PLANTED COLD cli DEPS harness results_index)
 # Whatever links the harness links the simulator, and with it the planted bugs.
 assay_module(harness PLANTED
-             FOLDERS . plan run run/fill trial suite suite/planning suite/executing suite/recording
-                     suite/calibrate suite/certify suite/compare suite/experiment suite/shrink
+             FOLDERS run+run/fill
+             COLD .+plan+trial+suite+suite/planning
+                  suite/executing+suite/recording+suite/calibrate+suite/certify+suite/compare+suite/experiment+suite/shrink
              DEPS nemesis workloads results targets targets_backends_sim)
 assay_embed(harness harness/suite/experiment/experiments_data.h experiment_files suite/experiment/definitions/*.json)
 assay_embed(harness harness/suite/calibrate/likely_runs.h likely_case_files suite/calibrate/likely_cases.json)

@@ -11,7 +11,8 @@ assay_module(targets_asio_process FOLDERS asio/process DEPS targets_asio boost_p
 # program is declared PLANTED.
 set(store_folders kv/service raft/core raft/storage raft/replica raft/disk)
 list(TRANSFORM store_folders PREPEND stores/)
-assay_module(targets_stores FOLDERS ${store_folders})
+list(JOIN store_folders + store_unit)
+assay_module(targets_stores FOLDERS ${store_unit})
 include(stores/raft/planted/planted.cmake)
 add_library(store INTERFACE)
 target_link_libraries(store INTERFACE $<IF:$<BOOL:$<TARGET_PROPERTY:ASSAY_PLANTED>>,planted_store,targets_stores>)
@@ -27,7 +28,7 @@ assay_program(assay-raft stores/raft/server/main.cc STATIC SYMBOLS DEPS targets_
 assay_program(assay-raft-planted stores/raft/planted/main.cc STATIC SYMBOLS EXTRA PLANTED DEPS targets_stores_raft_server)
 assay_program(assay-naive stores/naive/server/main.cc STATIC DEPS targets_stores_naive_server)
 
-assay_module(targets_agent FOLDERS agent agent/code agent/disk agent/net agent/process agent/trace
+assay_module(targets_agent FOLDERS agent/disk COLD agent+agent/code+agent/net+agent/process+agent/trace
              DEPS targets_encoding fuse3 code_readers ${json} TEST_NEEDS assay-agent trace-rehearsal)
 assay_program(trace-rehearsal agent/trace/rehearsal/main.cc EXTRA DEPS Threads::Threads)
 if(ASSAY_SANITIZE AND TARGET trace-rehearsal)  # the tracer lets go of a program that checks for leaks
@@ -37,8 +38,8 @@ endif()
 assay_program(assay-agent agent/main.cc STATIC DEPS targets_agent)
 
 assay_module(targets_backends_process
-             FOLDERS backends/cluster backends/process backends/process/lab backends/process/local
-                     backends/process/proxy backends/process/ssh
+             COLD backends/cluster+backends/process/proxy
+                  backends/process+backends/process/lab+backends/process/local+backends/process/ssh
              DEPS targets_api targets_agent targets_asio_process targets_digest ssh2 crypto ${json}
              TEST_NEEDS assay-agent assay-rehearsal)
 assay_program(assay-rehearsal backends/process/rehearsal/main.cc EXTRA DEPS targets_backends_process)
@@ -46,7 +47,7 @@ assay_module(targets_backends_sim PLANTED FOLDERS backends/sim DEPS targets_back
 
 assay_module(targets_adapters_kv FOLDERS adapters/kv DEPS targets_api targets_stores_kv_http tls grpc_client)
 assay_embed(targets_adapters_kv targets/adapters/kv/etcd_messages.h etcd_api_files adapters/kv/etcd_api.proto)
-assay_module(targets FOLDERS . adapters adapters/etcd adapters/exec adapters/image adapters/protocols adapters/redis
+assay_module(targets FOLDERS . adapters/exec+adapters/protocols+adapters/redis COLD adapters+adapters/image adapters/etcd
              DEPS targets_adapters_kv targets_agent targets_digest hiredis ${json}
              TEST_DEPS targets_stores_naive_server TEST_NEEDS exec-rehearsal)
 assay_program(exec-rehearsal adapters/exec/rehearsal/main.cc EXTRA)

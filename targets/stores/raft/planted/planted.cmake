@@ -8,7 +8,7 @@ add_custom_command(OUTPUT ${copies} ${out}/catalog.cc COMMENT "Planting bugs in 
                            -P ${CMAKE_CURRENT_LIST_DIR}/mutate.cmake
                    DEPENDS ${originals} ${CMAKE_CURRENT_LIST_DIR}/mutate.cmake ${CMAKE_CURRENT_LIST_DIR}/bugs.cmake)
 add_library(planted_store STATIC)
-assay_add_sources(planted_store ${copies} ${out}/catalog.cc)
+assay_add_unit(planted_store planted ${copies} ${out}/catalog.cc)
 assay_precompiled(planted_store library_headers)
 target_link_libraries(planted_store PUBLIC Threads::Threads)
 target_compile_options(planted_store PRIVATE -Wno-misleading-indentation)  # edits share their anchor's line
