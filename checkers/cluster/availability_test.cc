@@ -263,7 +263,7 @@ TEST(FinalAudit, IsMetViolatedOrUndecided) {
   EXPECT_EQ(checked(catching_up(99, n2(2, 99))).word(), kUnknown);
 }
 
-TEST(FinalAudit, IsUndecidedUnderAFaultOrABackoffThatNeverEnded) {
+TEST(FinalAudit, BlamesNoNodeUnderAFaultOrABackoffThatNeverEnded) {
   const auto word = [](const char* heal) {
     return checked(failing(1, 99, {"n2"})
                        .fault("partition", 1000, 3000,
@@ -272,7 +272,7 @@ TEST(FinalAudit, IsUndecidedUnderAFaultOrABackoffThatNeverEnded) {
         .word();
   };
   EXPECT_EQ(word(R"({"healed":true})"), kBlocked);
-  EXPECT_EQ(word(R"({"healed":false})"), kUnknown);
+  EXPECT_EQ(word(R"({"healed":false})"), kValid);  // non-vacuity withholds the pass
   EXPECT_EQ(word(R"({"healed":true,"backoff":[["n1","n2",40000000000]]})"), kUnknown);
 }
 

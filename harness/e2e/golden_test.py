@@ -102,6 +102,7 @@ class Rendering:
 
     def finish(self) -> dict[str, str]:
         self.replace(str(self.folder), "/TMP")
+        self.replace(str(self.folder).replace("_", r"\_"), "/TMP")  # as Markdown has it
         stored = {}
         for name, text in self.files.items():
             for pattern, mask in MASKS:

@@ -54,6 +54,7 @@ TEST(Requirements, StoredRunsCombineToTheWorstThatWasMeasured) {
 
 TEST(Requirements, ASoakKeepsTheWorstOfAllItsSegments) {
   History history = history_of("");
+  history.mutable_header().workload = "register";
   history.mutable_header().raw =
       *parse_value(R"({"rules": 7, "spec": {"require": ["write-gap<2s@power-loss"]},
       "soak": {"requirements": [{"require": "write-gap<2s@power-loss", "value": 1.5, "bound": "exact"}]}})");

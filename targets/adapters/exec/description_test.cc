@@ -32,7 +32,7 @@ constexpr const char* kWhole = R"({
   "daemons": {"proxy": ["{path:proxy}", "{port:admin}"]}, "ports": ["admin"], "user": "db",
   "requires": {"proxy": {"path": "proxyd"}}, "files": {"id": ["{index}"]}, "scratch": ["tmp"], "shares_hosts": true,
   "bootstrap": ["{bin}/ctl", "init"], "store_version": ["{bin}/ctl", "-v"], "endpoints": "",
-  "version_min": "1.2", "shutdown": {"signal": "INT", "within": "20s"},
+  "version_min": "1.2", "shutdown": {"within": "20s"},
   "ready": {"tcp": true, "command": ["{bin}/ctl", "ping"], "within": "30s"},
   "logs": ["{folder}/db/audit.log"], "binaries": ["{bin}/mystored"],
   "findings": {"PANIC": "panic"},
