@@ -60,7 +60,7 @@ Result<StoredRun> first_failure_in(const fs::path& file, std::string_view wanted
     return input_error(
         fmt::format("--fingerprint: expected one of the certificate's ({}), found {:?}",
                     fmt::join(names, "; "), wanted));
-  return input_error(fmt::format("{}: expected a failure, found none: name one of its runs",
+  return input_error(fmt::format("{}: expected a failure, found none: open its certificate.html, or name one of its runs",
                                  file.parent_path().string()));
 }
 

@@ -55,9 +55,9 @@ std::string network_of(const Plan& plan) {
 std::map<std::string, std::string> replaced_defaults(const Plan& plan) {
   std::map<std::string, std::string> replaced;
   for (const auto& [path, value] : plan.spec.set) replaced[path] = "";
-  for (const auto& [option, value] : plan.target->drawn()) replaced.erase(plan.spec.target + "." + option);
   const auto info = load_target(plan.spec.target);
   if (!info) return replaced;
+  for (const auto& [option, value] : plan.target->drawn()) replaced.erase(info->name + "." + option);
   for (const SettingInfo& option : info->options) {
     const std::string path = info->name + "." + option.name;
     if (!replaced.contains(path)) continue;

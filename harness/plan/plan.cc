@@ -225,7 +225,7 @@ Result<Plan> plan_target(const TestSpec& spec, const TargetInfo* loaded) {
     plan.spec.workload = basic_workload_of(*plan.target);
   if (auto listed = check_listed_workloads(*plan.target); !listed) return listed.error();
   for (const auto& [option, value] : plan.target->drawn())
-    plan.spec.set[spec.target + "." + option] = value;
+    plan.spec.set[info->name + "." + option] = value;
 
   if (auto scaled = scale_fault_settings(plan.spec, time_scale(plan.target->claims())); !scaled)
     return scaled.error();

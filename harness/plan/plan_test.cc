@@ -392,5 +392,15 @@ TEST(Plan, AllowsLongerGapsWithLongerTimeouts) {
   EXPECT_EQ(gap(), 2000);
 }
 
+TEST(Plan, WhatACopiedDescriptionDrawsCanBeRunAgain) {
+  TestSpec spec;
+  spec.target = std::string(source_dir()) + "/targets/adapters/shipped/redis/redis.json";
+  const auto plan = make_plan(spec);
+  ASSERT_TRUE(plan.ok()) << plan.error().message;
+  EXPECT_TRUE(plan->spec.set.contains("redis.down-after-ms"));
+  const auto again = make_plan(plan->spec);
+  EXPECT_TRUE(again.ok()) << again.error().message;
+}
+
 }  // namespace
 }  // namespace assay

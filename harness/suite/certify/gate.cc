@@ -31,8 +31,7 @@ class GateCheck {
     // Its suite did not run or record all that is demanded now, whatever its histories show.
     if (certificate_.is_older())
       return std::vector<std::string>{
-          "it was made under older rules; certify again, or verify it with Assay " +
-          certificate_.assay_version};
+          "it was made under older rules; certify again, or check it with --genuine"};
     // Verification reports a request that cannot be read.
     if (const auto request = read_request(folder_)) {
       if (auto read = check_profile(*request); !read) return read.error();
