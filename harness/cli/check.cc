@@ -368,6 +368,8 @@ int check_verb(const CheckArgs& args) {
   std::string mismatch;
   ExitCode code = expected_exit_code(
       checked->verdict, {expectations.expect.begin(), expectations.expect.end()}, &mismatch);
+  // A run's folder gives the exit code that the run gave.
+  if (*folder && !args.expect && !args.is_partial()) code = with_unchecked_facts(code, checked->verdict);
   if (info.interrupted && code != kExitInvalid) code = kExitInterrupted;
   info.as_expected = mismatch.empty();
   if (args.expect) info.expected = *args.expect;
