@@ -79,6 +79,7 @@ ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& cons
 
   RunInfo info = describe(plan, *folder, command_line, now);
   info.known_failures = known;
+  info.test_case = test_case;
   if (auto written = folder->write_spec(spec_file(info)); !written)
     return failed(written.error(), console);
   if (auto written = beside->write_specs(plan, info); !written) return failed(written.error(), console);

@@ -34,12 +34,14 @@ gen::KeysOptions keys_options(const WorkloadOptions& o, bool whole) {
             .keys = o.keys,
             .ops_min = INT64_MAX / 2,
             .ops_max = INT64_MAX / 2,
-            .processes_max = INT32_MAX};
+            .processes_max = INT32_MAX,
+            .prefix = o.key_prefix + "k"};
   return {.group_size = o.group_size,
           .keys = o.keys,
           .ops_min = o.ops_per_key_min,
           .ops_max = o.ops_per_key_max,
-          .processes_max = o.processes_per_key};
+          .processes_max = o.processes_per_key,
+          .prefix = o.key_prefix + "k"};
 }
 
 Op plain_read(Symbol key) {

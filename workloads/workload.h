@@ -33,6 +33,7 @@ struct WorkloadOptions {
   int concurrency = 20;                  // client workers
   int group_size = 10;                   // workers on one key at a time; divides concurrency
   int64_t keys = 0;                      // 0: a new key whenever one is used up
+  std::string key_prefix;                // of the keys that a KeyedRun draws
   int64_t ops_per_key_min = 100;         // drawn per key in [min, max]
   int64_t ops_per_key_max = 300;
   int processes_per_key = 20;  // distinct processes, at least group_size; then the key is

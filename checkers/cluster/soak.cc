@@ -53,9 +53,9 @@ void add_earlier_findings(const SoakRecord& soak, Verdict& verdict) {
     }
     verdict.add(std::move(part));
   }
-  // Only so that a known failure which is limited to some faults still applies.
+  // Any of them may have caused what this segment shows.
   for (const auto& [kind, count] : soak.faults)
-    if (!soak.findings.empty()) verdict.faults.push_back({.kind = kind, .took_effect = count});
+    verdict.faults.push_back({.kind = kind, .took_effect = count, .first = kInEarlierSegment});
 }
 
 void account_for_goals(const History& history, SoakRecord soak, bool stopped, Verdict& verdict) {

@@ -12,6 +12,8 @@ namespace assay {
 inline constexpr const char* kSoakMember = "soak";
 // An observer line: the driver ended the soak because of this segment.
 inline constexpr std::string_view kSoakStopLine = "soak-stopped";
+// The time of a fault that this history does not have.
+inline constexpr Nanos kInEarlierSegment{-1};
 
 // A known failure, past which the soak went on. The verdict has it as a part, named like its check.
 struct EarlierFinding {

@@ -219,6 +219,8 @@ int certify_verb(const CertifyArgs& args) {
   const auto failures = read_known_failures(args.known_failures, std::time(nullptr));
   if (!failures) return fail(failures.error());
   options.known_failures = *failures;
+  for (const KnownFailure& entry : failures->entries)
+    options.request.unpacked.insert(entry.cases.begin(), entry.cases.end());
   if (!args.resume.empty()) {
     const auto folder = suite_folder_of(args.resume);
     if (!folder) return fail(folder.error());

@@ -11,11 +11,12 @@ namespace {
 constexpr size_t kBesideMax = 8;
 
 // One set of workers, because a store limits its connections.
-Result<Plan> plan_with_one_group(TestSpec spec, const TargetInfo* loaded) {
-  auto plan = make_plan(spec, loaded);
+Result<Plan> plan_with_one_group(TestSpec spec, const TargetInfo* loaded,
+                                 const std::string& key_prefix) {
+  auto plan = make_plan(spec, loaded, key_prefix);
   if (!plan || plan->concurrency == plan->group_size) return plan;
   spec.concurrency = plan->group_size;
-  return make_plan(spec, loaded);
+  return make_plan(spec, loaded, key_prefix);
 }
 
 }  // namespace
@@ -56,7 +57,8 @@ Result<void> plan_beside(Plan& plan, const TargetInfo* loaded) {
           fmt::format("--beside: expected each workload once, found {:.80?} twice", name));
     TestSpec spec = spec_for_workload(plan.spec, name);
     spec.expect.clear();
-    auto other = plan_with_one_group(std::move(spec), loaded);
+    auto other =
+        plan_with_one_group(std::move(spec), loaded, fmt::format("w{}-", plan.beside.size() + 2));
     if (!other) return Error{"--beside: " + other.error().message, other.error().fault};
     for (const Plan* one : {&plan, &*other})
       if (const std::string why = obstacle_to_company(*one); !why.empty())
@@ -66,7 +68,6 @@ Result<void> plan_beside(Plan& plan, const TargetInfo* loaded) {
     other->spec.beside = spec_led_by(plan.spec, name).beside;
     other->spec.set.insert(plan.spec.set.begin(), plan.spec.set.end());
     other->pacing = plan.pacing;  // the goals that are pursued
-    other->key_prefix = fmt::format("w{}-", plan.beside.size() + 2);
     plan.all_clients += other->concurrency;
     plan.beside.push_back(std::move(*other));
   }

@@ -132,7 +132,9 @@ void describe_workload(const Plan& plan, const RunFolder& folder, RunInfo& info)
 
 Value spec_file(const RunInfo& info) {
   Value::Object members = info.spec.as_object();
-  members.emplace_back(Symbol("run"), run_member(info));
+  Value::Object run = run_member(info).as_object();
+  if (!info.test_case.empty()) run.emplace_back(Symbol("test_case"), info.test_case);
+  members.emplace_back(Symbol("run"), Value::object(std::move(run)));
   return Value::object(std::move(members));
 }
 

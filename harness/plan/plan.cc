@@ -107,6 +107,7 @@ Result<void> plan_workload(Plan& plan) {
   options.concurrency = plan.concurrency;
   options.group_size = plan.group_size;
   options.keys = spec.keys;
+  if (plan.added_prefix().empty()) options.key_prefix = plan.key_prefix;
   if (spec.ops_per_key) options.ops_per_key_min = options.ops_per_key_max = *spec.ops_per_key;
   options.processes_per_key = std::max(options.processes_per_key, plan.group_size);
   for (const NodeInfo& node : plan.layout.nodes)
@@ -273,10 +274,11 @@ Result<void> plan_load(Plan& plan) {
   return plan_measuring(plan);
 }
 
-Result<Plan> make_plan(const TestSpec& spec, const TargetInfo* loaded) {
+Result<Plan> make_plan(const TestSpec& spec, const TargetInfo* loaded, const std::string& key_prefix) {
   auto planned = plan_target(spec, loaded);
   if (!planned) return planned.error();
   Plan plan = std::move(*planned);
+  plan.key_prefix = key_prefix;
   if (auto found = resolve_workload(plan, plan.spec.workload); !found) return found.error();
   if (auto widened = widen_groups(plan, spec); !widened) return widened.error();
   if (auto faults = plan_faults(plan, spec.nemesis.has_value()); !faults) return faults.error();
@@ -291,6 +293,12 @@ Result<Plan> make_plan(const TestSpec& spec, const TargetInfo* loaded) {
   note_limits(plan);
   if (auto planned = plan_beside(plan, loaded); !planned) return planned.error();
   return plan;
+}
+
+std::vector<int> Plan::nodes_of_workers(Worker end) const {
+  std::vector<int> nodes;
+  for (Worker client = 0; client < end; ++client) nodes.push_back(node_of(client));
+  return nodes;
 }
 
 // Every other group has a held reader on each node, and the rest a held writer. So an old leader is

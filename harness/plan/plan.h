@@ -121,8 +121,11 @@ struct Plan : ClusterPlan {
     const int nodes = client_node_count();
     return client_nodes[client < concurrency ? node_of_worker(client, group_size, nodes) : (client - concurrency) % nodes];
   }
+  std::vector<int> nodes_of_workers(Worker end) const;
   bool is_held(Worker client) const;  // to that node, although the store's client routes
   WorkloadProgram* workload_program() const { return own_workload ? own_workload->design().program.get() : nullptr; }
+  // On the way to the store. A program draws its keys with theirs, because answers may hold them.
+  std::string added_prefix() const { return workload_program() != nullptr ? "" : key_prefix; }
   Rng rng() const { return key_prefix.empty() ? Rng(seed) : Rng(seed).stream(key_prefix); }
 
   // Those of the workload, as far as the contract asks for them.
@@ -136,7 +139,8 @@ struct Plan : ClusterPlan {
 // Decides. Errors are the user's input (254): unknown names, an option that the target lacks, a
 // workload that needs what the target does not serve, faults that it has no power for here.
 // `loaded` saves reading a description again; it is load_target() of the spec's target.
-Result<Plan> make_plan(const TestSpec& spec, const TargetInfo* loaded = nullptr);
+Result<Plan> make_plan(const TestSpec& spec, const TargetInfo* loaded = nullptr,
+                       const std::string& key_prefix = "");
 // The last part of it: the generators and the timing, for the plan's workload and faults.
 Result<void> plan_load(Plan& plan);
 // Under the claim safe_retries, raises the default --op-timeout so that a request outlasts an election.

@@ -18,7 +18,7 @@ class Company::Following final : public Generator {
   Following(Company& company, size_t workload, Gen load)
       : company_(company),
         credit_(company.credits_[workload]),
-        served_(company.served_[workload - 1]),
+        tallies_(company.tallies_[workload - 1]),
         load_(std::move(load)) {}
 
   Next next(const Context& context) override {
@@ -27,19 +27,26 @@ class Company::Following final : public Generator {
   }
   void taken(const Context& context, const Next& next) override {
     --credit_;
+    tallies_.sent(next.worker, next.op);
     load_->taken(context, next);
   }
   void update(const Context& context, Worker worker, const Op& completion) override {
-    served_ += completion.type == OpType::kOk;
+    tallies_.ended(worker, completion, context.now);
     load_->update(context, worker, completion);
   }
 
  private:
   const Company& company_;
   int& credit_;
-  int& served_;
+  Tallies& tallies_;
   Gen load_;
 };
+
+Company::Company(const Plan& plan) : credits_(1 + plan.beside.size()) {
+  for (const Plan& other : plan.beside)
+    tallies_.emplace_back(other.nodes_of_workers(other.concurrency), other.concurrency,
+                          static_cast<int>(plan.layout.nodes.size()), plan.layout.topology());
+}
 
 Gen Company::meet(Point point) {
   const auto have_all_come = [this, point, has_come = false](Nanos) mutable {

@@ -1,9 +1,12 @@
-// Keeps the workloads of one segment in step. The first one has the faults. The others follow its
-// pace, and so also its bursts and rests, and all begin each part of the story together.
+// Keeps the workloads of one segment in step. The faults wait for the answers to each of them. All
+// follow the first one's pace, with its bursts and rests, and begin each part of the story
+// together.
 #pragma once
 
 #include <map>
 
+#include "harness/plan/plan.h"
+#include "nemesis/schedule/tallies.h"
 #include "workloads/gen/generator.h"
 
 namespace assay {
@@ -13,19 +16,20 @@ class Company {
  public:
   enum class Point : uint8_t { kPreloaded, kLoaded, kHealed, kRecovered };
 
-  explicit Company(size_t workloads) : credits_(workloads), served_(workloads - 1) {}
+  explicit Company(const Plan& plan);
 
   Gen meet(Point point);  // ends once all have come to it
   void note_request();    // of the first workload's load
   // One request of `load` for each of those, until the first workload's load has ended.
   Gen following(size_t workload, Gen load);
-  std::vector<int>& served() { return served_; }  // as TrafficOptions::served_beside
+  std::vector<Tallies>& tallies() { return tallies_; }  // as Plan::beside
   void end_load() { has_load_ended_ = true; }
 
  private:
   class Following;
 
-  std::vector<int> credits_, served_;
+  std::vector<int> credits_;
+  std::vector<Tallies> tallies_;
   std::map<Point, size_t> arrived_;
   bool has_load_ended_ = false;
 };

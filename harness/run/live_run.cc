@@ -274,7 +274,12 @@ class LiveRun::Impl {
     if (state_ == RunState::kChecking || state_ == RunState::kLeftRunning) return;
     std::string line = format_point(loop_.now()) + "  " + activity();
     if (segment_ && segment_->has_begun_load()) {
-      const RunnerCounts counts = segment_->counts();
+      RunnerCounts counts;
+      for (size_t place = 0; place <= segment_->plan().beside.size(); ++place) {
+        counts.ok += segment_->counts(place).ok;
+        counts.fail += segment_->counts(place).fail;
+        counts.info += segment_->counts(place).info;
+      }
       line += "  ok " + std::to_string(counts.ok) + "  fail " + std::to_string(counts.fail) + "  info " +
               std::to_string(counts.info);
       const char* before = "  leader ";

@@ -83,7 +83,7 @@ class Segment {
 
   std::unique_ptr<FaultLanes> lanes_;
   SegmentClients clients_{cluster_, plan_};
-  Company company_{1 + plan_.beside.size()};
+  Company company_{plan_};
   std::vector<std::unique_ptr<Runner>> runners_;  // one for each workload
   ActionAudit actions_{loop_, plan_, [this] { return has_failed(); }};
   StoryPart part_ = StoryPart::kLoad;

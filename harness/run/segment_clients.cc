@@ -69,7 +69,7 @@ const NodeInfo& SegmentClients::node_of(Worker worker) const {
 void SegmentClients::open(Worker worker, SecondOpinion::Program program,
                           ClientPrograms::Opened done) {
   const Plan& plan = plan_of(worker);
-  const auto opened = [prefix = plan.key_prefix,
+  const auto opened = [prefix = plan.added_prefix(),
                        sized = with_value_sizes(sizes_[worker / kWorkersPerPlace],
                                                 for_workload(plan, std::move(done)))](
                           Result<std::unique_ptr<Client>> client) {

@@ -122,13 +122,8 @@ class Story {
     // A learner may refuse requests, as the followers of a leader-only store do.
     const bool some_refuse = plan_.target->claims().leader_only || !parts_.observer->view().voters().empty();
     if (!some_refuse || plan_.workload->follows_script()) return parts_.workload.load();
-    return following_the_leader(nodes_of_workers(plan_.concurrency), static_cast<int>(plan_.layout.nodes.size()),
+    return following_the_leader(plan_.nodes_of_workers(plan_.concurrency), static_cast<int>(plan_.layout.nodes.size()),
                                 parts_.workload.load());
-  }
-  std::vector<int> nodes_of_workers(Worker end) const {
-    std::vector<int> nodes;
-    for (Worker client = 0; client < end; ++client) nodes.push_back(plan_.node_of(client));
-    return nodes;
   }
 
   Gen paced(std::string_view stream) const {
@@ -156,7 +151,7 @@ class Story {
   // A conditional write is one step of an update that the history must show whole, and a measurement keeps its load.
   Gen workload_under_faults() const {
     if (plan_.load->guarded() || plan_.spec.measure) return workload();
-    return with_bulkheads(plan_.layout.topology(), nodes_of_workers(plan_.concurrency), workload());
+    return with_bulkheads(plan_.layout.topology(), plan_.nodes_of_workers(plan_.concurrency), workload());
   }
 
   Gen paced_by_observation(const Pacing& pacing) const {
@@ -189,7 +184,8 @@ class Story {
           observer->note_episode(name, result);
         }};
     options.episodes = pacing.episodes;
-    if (parts_.company != nullptr) options.traffic.served_beside = &parts_.company->served();
+    if (parts_.company != nullptr)
+      for (Tallies& other : parts_.company->tallies()) options.traffic.beside.push_back(&other);
     // So that the faults, and above all an upgrade, meet data that each action has worked on.
     for (const PlannedFault& fault : plan_.faults)
       if (plan_.fill.keys > 0 && fault.nemesis->is_action() && !fault.nemesis->traits().runs_once())
@@ -213,7 +209,7 @@ class Story {
       if (change.key.text() == kLargeValueKey) return std::nullopt;  // too large to be read in bursts
       return probe_of(change);
     };
-    options.traffic.node_of_worker = nodes_of_workers(plan_.first_write_probe());
+    options.traffic.node_of_worker = plan_.nodes_of_workers(plan_.first_write_probe());
     for (size_t i = 0; i < parts_.faults.size(); ++i)
       options.faults.push_back(
           {std::string(plan_.faults[i].nemesis->kind()), parts_.faults[i]->pattern(), lane_of(i),
@@ -276,7 +272,7 @@ class Story {
     RecoveryWait wait{{}, plan_.client_node_count(), usual, recovery_.audit, recovery_.outage_limit, &parts_.observer->view(),
                       can_recover, plan_.target->claims().leader_only, plan_.layout.topology()};
     wait.must_wait = parts_.doubts_client;
-    for (const int node : nodes_of_workers(plan_.concurrency))
+    for (const int node : plan_.nodes_of_workers(plan_.concurrency))
       wait.node_of_worker.emplace_back(plan_.layout.nodes[node].name);
     return wait;
   }
@@ -292,7 +288,7 @@ class Story {
     const TrafficOptions limited{.rate = plan_.spec.rate,
                                  .workers = plan_.concurrency,
                                  .nodes = static_cast<int>(plan_.layout.nodes.size()),
-                                 .node_of_worker = nodes_of_workers(plan_.concurrency),
+                                 .node_of_worker = plan_.nodes_of_workers(plan_.concurrency),
                                  .limit = limit_};
     Gen load = limit_ ? std::make_unique<Traffic>(limited, rng_.stream("recovery"), workload()) : paced("recovery");
     return clients(until_recovered(recovery_wait(), in_phase("recovery", std::move(load))));

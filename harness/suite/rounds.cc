@@ -143,6 +143,8 @@ class RoundRunner {
     const auto& cells = plan.suite().cells;
     SuiteOptions options{.jobs = jobs_, .schedule = &plan.schedule(), .waits_for_hosts = true};
     options.test_case = [&, round](size_t index) {
+      note_begun(cells[index]);
+      for (const size_t other : plan.cells_beside(index)) note_begun(cells[other]);
       TestCase test_case = plan.sized_case(index, executor_.now());
       test_case.spec.fail_fast |= options_.fail_fast && !cells[index].purpose.beyond_claims;
       // The first anomaly may be a known one.
@@ -295,6 +297,7 @@ class RoundRunner {
                          .limit = limit,
                          .waits_for_hosts = true};
     options.test_case = [&](size_t index) {
+      note_begun(runs[index]);
       TestCase test_case = runs[index].cell;
       test_case.spec.compress |= options_.storage.compress;
       return test_case;
@@ -341,7 +344,7 @@ class RoundRunner {
           one.required && !cell.purpose.control_run && records_.find(cell.cell.id) == nullptr)
         records_.add(blank_record(cell));
     if (end != SuiteEnd::kOutOfTime) return;
-    if (round == 0) result_.budget.left_out = plan.left_out();
+    result_.budget.left_out = plan.left_out();
     // Less than the estimate would fail every second time.
     const Nanos now = executor_.now(), missing = plan.schedule().time_left(now);
     if (now >= time_of(round).limit && missing > Nanos{})
@@ -437,6 +440,13 @@ class RoundRunner {
     return names.empty() ? "" : ": " + listed(names);
   }
 
+  void note_begun(const SuiteCell& cell) {
+    if (recorded(cell.cell.id) != nullptr) return;
+    CertificateCell blank = blank_record(cell);
+    blank.key = keys_[cell.cell.id];
+    if (auto written = append_begun(options_.folder, blank); !written) error_ = written.error();
+  }
+
   // A stopped run may have been waiting for a blocked store, so no budget may leave it out.
   Result<void> keep_stopped(const SuiteCell& cell, int round) {
     const bool is_owed = round == 0 || executor_.now() >= time_of(round).limit;
@@ -489,7 +499,7 @@ class RoundRunner {
   bool warned_ = false;
   std::vector<std::string> failed_before_;  // in earlier sessions, in that order
   RoundsResult result_;
-  RecordSet records_;
+  Ledger records_;
   FollowUps follow_ups_{request_,        options_.known_failures, records_,
                         options_.folder, options_.tries_untraced, options_.control_time};
   Retention retention_{options_.folder, options_.storage.keep_valid_bytes};

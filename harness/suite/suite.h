@@ -38,6 +38,7 @@ struct CertifyRequest {
   int64_t rules = kRules;          // under older ones, only the name of the profile is read
   bool no_trace = false;  // of --no-trace
   bool no_pack = false;   // of --no-pack
+  std::set<std::string> unpacked = {};  // the test cases to which known failures are limited
 };
 
 // Where there is no time for all.
@@ -59,6 +60,7 @@ struct SuiteCell {
   ItemSet items = {};  // that it is meant to test
   std::set<std::string> variations = {};  // see variations_of()
   CasePriority priority = CasePriority::kByValue;
+  bool has_own_rate = false;  // another than the profile's, which a pack must keep
   // A pack has one cell for each of its workloads (planning/packing.h).
   std::vector<SuiteCell> members = {};  // the test cases that this cell stands for
   std::string runs_beside = {};         // the id of the pack's first cell, whose run is also this one's

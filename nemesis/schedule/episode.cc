@@ -403,7 +403,7 @@ void Episode::observe(Nanos now) {
   // Under a slowed network, which sequences start first, no service is due.
   if (slowed_) {
     result_.noticed.insert(in_force_.front().kind);
-  } else if (faults_started_ == 1 && served.ok >= kServed && has_served_others(now) &&
+  } else if (faults_started_ == 1 && served.ok >= kServed && has_served_each(now) &&
              minority_was_asked(now)) {
     result_.exercised.insert(in_force_.front().kind);
   }
@@ -412,28 +412,33 @@ void Episode::observe(Nanos now) {
 // Reads may go on from a copy while writes wait for a new leader. A workload that lost a write and
 // has stopped writing waits for nothing.
 bool Episode::awaits_failover(Nanos now) const {
-  const Tally served = shared_.traffic.tally(majority_);
-  const bool writing =
-      served.write_asked && (served.writes_open > 0 || now - served.write_ended <= kRetryPause);
+  const auto waits = [&](const Tallies* workload) {
+    const Tally served = workload->of(majority_);
+    const bool writing =
+        served.write_asked && (served.writes_open > 0 || now - served.write_ended <= kRetryPause);
+    return (served.asked && served.ok == 0) || (writing && !served.write_answered);
+  };
   return owed_ && shared_.outage.must_fail_over &&
-         ((served.asked && served.ok == 0) || (writing && !served.write_answered));
+         std::ranges::any_of(shared_.traffic.workloads(), waits);
 }
 
 bool Episode::all_serve() const {
-  const Tally all = shared_.traffic.tally(majority_);
-  if (all.write_asked && !all.write_answered) return false;
-  return std::ranges::all_of(majority_, [&](int node) {
-    const Tally& tally = shared_.traffic.tally(node);
-    return tally.answered || !tally.asked || !shared_.cluster.runs(node);
+  return std::ranges::all_of(shared_.traffic.workloads(), [&](const Tallies* workload) {
+    const Tally all = workload->of(majority_);
+    if (all.write_asked && !all.write_answered) return false;
+    return std::ranges::all_of(majority_, [&](int node) {
+      const Tally tally = workload->of({node});
+      return tally.answered || !tally.asked || !shared_.cluster.runs(node);
+    });
   });
 }
 
-// The workloads beside this one need their evidence too, but a slow one holds up no fault for long.
-bool Episode::has_served_others(Nanos now) const {
-  constexpr int kSentBefore = 10;  // their workers' open requests count too
-  return shared_.traffic.has_served_beside(kServed + kSentBefore) ||
-         now - std::max(current_.began, current_.progress) >=
-             std::min(kWriteWaitMax, shared_.tick * 4);
+// Every workload needs its evidence. One that is only slow holds up no fault for long.
+bool Episode::has_served_each(Nanos now) const {
+  const auto is_served = [&](const Tallies* one) { return one->of(majority_).ok >= kServed; };
+  return !awaits_failover(now) && (std::ranges::all_of(shared_.traffic.workloads(), is_served) ||
+                                   now - std::max(current_.began, current_.progress) >=
+                                       std::min(kWriteWaitMax, shared_.tick * 4));
 }
 
 // The clients of an isolated node often hang before the cut is confirmed. Only a request sent after
@@ -444,9 +449,11 @@ bool Episode::minority_was_asked(Nanos now) const {
   NodeSet minority;
   for (const NodeInfo& node : shared_.cluster.nodes())
     if (std::ranges::count(majority_, node.index) == 0) minority.push_back(node.index);
-  const Tally tally = shared_.traffic.tally(minority);
-  if (tally.invoked) return tally.write_asked || now - current_.began >= kWriteWaitMax;
-  return minority.empty() || (!tally.asked && held_long_enough(now));
+  return std::ranges::all_of(shared_.traffic.workloads(), [&](const Tallies* workload) {
+    const Tally tally = workload->of(minority);
+    if (tally.invoked) return tally.write_asked || now - current_.began >= kWriteWaitMax;
+    return minority.empty() || (!tally.asked && held_long_enough(now));
+  });
 }
 
 bool Episode::holds(const step::Await& await, const Context& context) const {
@@ -457,12 +464,12 @@ bool Episode::holds(const step::Await& await, const Context& context) const {
   const int leader = shared_.cluster.leader(group);
   switch (await.condition) {
     case Condition::kWrites:
-      return served.writes_ok >= await.count;
+      return served.writes_ok >= await.count && !awaits_failover(context.now);
     case Condition::kCompacted:
       return served.compactions > 0;
     case Condition::kServing:
       return std::ranges::all_of(entrances_to(await.nodes),
-                                 [&](int node) { return shared_.traffic.tally(node).answered; });
+                                 [&](int node) { return shared_.traffic.tally({node}).answered; });
     case Condition::kRunning:
       return std::ranges::all_of(await.nodes, [&](int node) { return shared_.cluster.runs(node); });
     case Condition::kCandidate:
@@ -479,7 +486,7 @@ bool Episode::holds(const step::Await& await, const Context& context) const {
       return leader < 0;
     case Condition::kExercised:
       return held_long_enough(context.now) &&
-             ((busy && has_served_others(context.now)) || majority_.empty()) &&
+             ((busy && has_served_each(context.now)) || majority_.empty()) &&
              minority_was_asked(context.now);
     case Condition::kHealed:
       return std::ranges::all_of(

@@ -134,7 +134,7 @@ class Episode final : public Generator {
   }
   void follow_recovery(Nanos now);
   bool held_long_enough(Nanos now) const { return now - current_.began >= shared_.tick * 5 / 2; }
-  bool has_served_others(Nanos now) const;
+  bool has_served_each(Nanos now) const;
   bool minority_was_asked(Nanos now) const;
   void find_majority();
   void find_interruptions();

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "checkers/claims/routing.h"
 #include "checkers/history/op_classes.h"
 #include "checkers/history/vocabulary.h"
 #include "workloads/gen/combinators.h"
@@ -20,11 +19,6 @@ constexpr size_t kProbedKeys = 3;
 constexpr int kOpsPerChange = 40;
 constexpr Nanos kReturnGapMin = milliseconds(500);
 constexpr Nanos kRefusedGap = milliseconds(10);  // a node that is down would take most of a burst
-
-bool shows_a_working_node(const Op& completion) {
-  const std::string_view error = op_class::error_of(completion);
-  return op_class::decides(completion.type, error) || op_class::redirects(completion.type, error);
-}
 
 }  // namespace
 
@@ -45,8 +39,10 @@ Traffic::Traffic(TrafficOptions options, Rng rng, Gen load)
       rng_(rng),
       load_(std::move(load)),
       slots_(options_.node_of_worker.size()),
-      tallies_(options_.nodes),
+      tallies_(options_.node_of_worker, options_.workers, options_.nodes, options_.topology),
+      workloads_(options_.beside),
       nodes_(options_.nodes) {
+  workloads_.push_back(&tallies_);
   wake();
   set_level(LoadLevel::kNormal);
 }
@@ -134,18 +130,11 @@ Next Traffic::next_probe(const Context& context) const {
 }
 
 void Traffic::taken(const Context& context, const Next& next) {
-  // A watch stays open by design, and may end ok on a node that is cut off.
-  const bool telling = next.op.f != f::watch;
-  slots_[next.worker] = {.open = telling,
-                         .tallied = telling,
-                         .writes = op_class::writes(next.op),
-                         .invoked = context.now};
-  Tally& tally = tallies_[options_.node_of_worker[next.worker]];
+  const bool telling = next.op.f != f::watch;  // which is slow by design
+  slots_[next.worker] = {
+      .open = telling, .writes = op_class::writes(next.op), .invoked = context.now};
+  tallies_.sent(next.worker, next.op);
   if (options_.limit && telling) options_.limit->invoked();
-  tally.asked |= telling;
-  tally.invoked |= telling;
-  tally.write_asked |= op_class::writes(next.op);
-  tally.writes_open += op_class::writes(next.op);
   if (next.worker < options_.workers) {
     until_idle_ -= until_idle_ > 0;
     nodes_[options_.node_of_worker[next.worker]].asked = context.now;
@@ -171,20 +160,7 @@ void Traffic::update(const Context& context, Worker worker, const Op& completion
     if (ok && slots_[worker].writes) options_.limit->wrote_in(context.now - slots_[worker].invoked);
   }
   slots_[worker].open = false;
-  if (!slots_[worker].tallied) return;
-  Tally& tally = tallies_[options_.node_of_worker[worker]];
-  tally.answered |= working;
-  if (slots_[worker].writes) {
-    --tally.writes_open;
-    tally.write_ended = context.now;
-  }
-  if (const int shard = shard_ ? named_shard(options_.topology, completion.extra) : -1;
-      shard >= 0 && shard != shard_)
-    return;
-  tally.write_answered |= working && slots_[worker].writes;
-  tally.ok += ok;
-  tally.writes_ok += ok && slots_[worker].writes;
-  tally.compactions += ok && completion.f == f::compact;
+  tallies_.ended(worker, completion, context.now);
 }
 
 // The timeout of an old request says nothing about a node that has served a later one.
@@ -208,38 +184,16 @@ void Traffic::remember_change(const Op& change) {
   if (probes_.size() > kProbedKeys) probes_.pop_back();
 }
 
+void Traffic::count_only(std::optional<int> shard) {
+  for (Tallies* workload : workloads_) workload->count_only(shard);
+}
+
 bool Traffic::has_open_write() const {
-  return std::ranges::any_of(slots_, [](const Slot& slot) { return slot.open && slot.writes; });
+  return std::ranges::any_of(workloads_, &Tallies::has_open_write);
 }
 
 void Traffic::restart_tally() {
-  std::ranges::fill(tallies_, Tally{});
-  if (options_.served_beside != nullptr) std::ranges::fill(*options_.served_beside, 0);
-  for (Slot& slot : slots_) slot.tallied = false;
-  for (Worker worker = 0; worker < options_.workers; ++worker)
-    tallies_[options_.node_of_worker[worker]].asked |= slots_[worker].open;
-}
-
-bool Traffic::has_served_beside(int count) const {
-  return options_.served_beside == nullptr ||
-         std::ranges::all_of(*options_.served_beside, [&](int served) { return served >= count; });
-}
-
-Tally Traffic::tally(const NodeSet& nodes) const {
-  Tally sum;
-  for (const int node : nodes) {
-    sum.asked |= tallies_[node].asked;
-    sum.invoked |= tallies_[node].invoked;
-    sum.answered |= tallies_[node].answered;
-    sum.write_asked |= tallies_[node].write_asked;
-    sum.write_answered |= tallies_[node].write_answered;
-    sum.writes_open += tallies_[node].writes_open;
-    sum.write_ended = std::max(sum.write_ended, tallies_[node].write_ended);
-    sum.ok += tallies_[node].ok;
-    sum.writes_ok += tallies_[node].writes_ok;
-    sum.compactions += tallies_[node].compactions;
-  }
-  return sum;
+  for (Tallies* workload : workloads_) workload->restart();
 }
 
 }  // namespace assay

@@ -10,11 +10,10 @@
 #include "checkers/base/rng.h"
 #include "checkers/claims/topology.h"
 #include "nemesis/schedule/rate_limit.h"
+#include "nemesis/schedule/tallies.h"
 #include "workloads/gen/generator.h"
 
 namespace assay {
-
-using NodeSet = std::vector<int>;  // node indexes
 
 enum class LoadLevel : uint8_t { kTrickle, kNormal, kBurst };
 
@@ -31,22 +30,7 @@ struct TrafficOptions {
   // The read that would show an acknowledged change, if there is one.
   std::function<std::optional<Op>(const Op& change)> probe = probe_of;
   std::shared_ptr<RateLimit> limit;  // may be null
-  // The ok operations of each workload beside this one, which restart_tally() resets; may be null.
-  std::vector<int>* served_beside = nullptr;
-};
-
-// What became of the operations that were sent to one node since Traffic::restart_tally.
-struct Tally {
-  bool asked = false;     // includes operations that were already open
-  bool invoked = false;   // excludes them
-  bool answered = false;  // ok, or a refusal that only a working node gives
-  bool write_asked = false;
-  bool write_answered = false;
-  int writes_open = 0;
-  Nanos write_ended;  // the latest
-  int ok = 0;
-  int writes_ok = 0;
-  int compactions = 0;
+  std::vector<Tallies*> beside;      // of the other workloads under the same faults
 };
 
 class Traffic final : public Generator {
@@ -68,14 +52,13 @@ class Traffic final : public Generator {
   // The workload sends nothing to these nodes until others are named. Probes still do.
   void spare(NodeSet nodes) { spared_ = std::move(nodes); }
 
-  // Successes on other shards than this group say nothing of its failover, and are not tallied.
-  void count_only(std::optional<int> shard) { shard_ = shard; }
+  // These concern all workloads, as in Tallies.
+  void count_only(std::optional<int> shard);
   bool has_open_write() const;
-
   void restart_tally();
-  bool has_served_beside(int count) const;  // each of those workloads so often
-  const Tally& tally(int node) const { return tallies_[node]; }
-  Tally tally(const NodeSet& nodes) const;
+  const std::vector<Tallies*>& workloads() const { return workloads_; }
+
+  Tally tally(const NodeSet& nodes) const { return tallies_.of(nodes); }  // of this one
 
   // Over the whole run.
   int64_t errors() const { return errors_; }  // timeouts, refusals and slow answers
@@ -83,7 +66,6 @@ class Traffic final : public Generator {
  private:
   struct Slot {
     bool open = false;
-    bool tallied = false;  // its operation was invoked since restart_tally
     bool writes = false;
     Nanos invoked;
   };
@@ -112,12 +94,12 @@ class Traffic final : public Generator {
   LoadLevel level_ = LoadLevel::kNormal;
   int until_idle_ = 0;  // operations
   bool stays_awake_ = false;
-  std::optional<int> shard_;
   NodeSet aimed_, spared_;
   std::deque<Op> probes_;  // of the latest changes, newest first
   size_t key_choice_ = 0;
   std::vector<Slot> slots_;
-  std::vector<Tally> tallies_;
+  Tallies tallies_;
+  std::vector<Tallies*> workloads_;
   std::vector<NodeState> nodes_;
   int64_t errors_ = 0;
 };

@@ -5,6 +5,7 @@
 #include "checkers/base/formatting.h"
 #include "checkers/words.h"
 #include "results/assessment/certificate.h"
+#include "results/assessment/ledger.h"
 
 namespace assay {
 namespace {
@@ -92,7 +93,7 @@ RunEvidence CertificateCell::full_evidence() const {
   full.superseded = evidence.purpose.repeats_failure &&
                     (evidence.completion != Status::kFailed || evidence.purpose.tracer_crashes ||
                      evidence.purpose.control_run);
-  full.superseded |= !evidence.purpose.packed.empty() && evidence.completion == Status::kVacuous;
+  full.superseded |= is_replaced;
   if (const auto& packed = evidence.purpose.packed; !packed.empty())
     full.pack = fmt::format("{} {}", *packed.begin(), seed);
   full.run_folder = run_folder;
@@ -104,6 +105,7 @@ RunEvidence CertificateCell::full_evidence() const {
 }
 
 void assess_certificate(Certificate& certificate, const KnownFailures& known) {
+  mark_replaced_packs(certificate);
   std::map<std::string, std::set<PlantedKind>> undetected;  // by workload
   for (const CertificateCell& cell : certificate.cells)
     for (const CertificateCell* attempt : cell.attempts())

@@ -54,6 +54,7 @@ struct CertificateCell {
   RequirementResults requirements;
   std::map<PlantedKind, bool> planted = {};  // in copies of its history: whether each was detected
   std::string lost_host;                     // as in RunInfo
+  bool is_replaced = false;                  // a pack, by its test cases; not stored
 
   Status status() const { return evidence.outcome(); }
   RunEvidence full_evidence() const;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/cluster/soak.h"
 #include "checkers/fact_table.h"
 #include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/triage.h"
@@ -134,7 +135,10 @@ RunEvidence evidence_of(const Verdict& run) {
   bool vacuous = run.safety == Safety::kVacuous;
   for (const Verdict& checker : run.children) {
     vacuous |= checker.safety == Safety::kVacuous;
-    evidence.faults.insert(evidence.faults.end(), checker.faults.begin(), checker.faults.end());
+    // Faults that this history does not show may explain a finding, but are no evidence for a pass.
+    for (const FaultTally& fault : checker.faults)
+      if (fault.first != kInEarlierSegment || !evidence.findings.empty())
+        evidence.faults.push_back(fault);
     for (const std::string& text : checker.exercised)
       if (const auto id = parse_item_id(text)) evidence.exercised.insert(*id);
     take_check(checker, checker.name, evidence);

@@ -40,8 +40,10 @@ struct RunPurpose {
   // Of a run from before the suite found that tracing breaks the store, and began again: the
   // fingerprints of the crashes that showed only in traced runs.
   std::optional<std::set<std::string>> tracer_crashes;
-  // Of a pack: the test cases whose goals its cluster has. If it is vacuous, they take its place.
+  // Of a pack: the names of the test cases whose goals its cluster has.
   std::set<std::string> packed = {};  // NOLINT(readability-redundant-member-init): explicit
+  // The ids of those with this workload; see ledger.h.
+  std::set<std::string> stands_for = {};  // NOLINT(readability-redundant-member-init): explicit
 };
 
 struct RunEvidence {

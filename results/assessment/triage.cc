@@ -27,13 +27,14 @@ bool has_fingerprint_of(const KnownFailure& entry, const RunFinding& finding) {
 
 bool is_within_limits(const KnownFailure& entry, const RunFinding& finding,
                       const RunEvidence& run) {
-  const auto is_its_case = [&](const std::string& name) {
-    const auto is_it = [&](const std::string& one) {
-      return matches_any({name, name + ".*"}, one);  // later rounds add a suffix
-    };
-    return is_it(run.name) || std::ranges::any_of(run.purpose.packed, is_it);
+  const auto is_named = [&](const std::string& test_case) {
+    return std::ranges::any_of(
+        entry.cases, [&](const std::string& name) { return names_test_case(name, test_case); });
   };
-  return (entry.cases.empty() || std::ranges::any_of(entry.cases, is_its_case)) &&
+  // Nothing tells which case of a pack has caused a finding.
+  const auto& packed = run.purpose.packed;
+  return (entry.cases.empty() || is_named(run.name) ||
+          (!packed.empty() && std::ranges::all_of(packed, is_named))) &&
          (entry.faults.empty() ||
           std::ranges::find_first_of(entry.faults, faults_before(finding, run)) !=
               entry.faults.end());
@@ -106,6 +107,10 @@ bool matches_pattern(const std::string& pattern, const std::string& text) {
     glob += c;
   }
   return ::fnmatch(glob.c_str(), text.c_str(), 0) == 0;
+}
+
+bool names_test_case(const std::string& name, const std::string& test_case) {
+  return matches_any({name, name + ".*"}, test_case);  // later rounds add a suffix
 }
 
 std::set<std::string> faults_before(const RunFinding& finding, const RunEvidence& run) {

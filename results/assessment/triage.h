@@ -11,6 +11,9 @@
 
 namespace assay {
 
+// As one of the `cases` of a known failure does.
+bool names_test_case(const std::string& name, const std::string& test_case);
+
 // Each * stands for any text.
 bool matches_pattern(const std::string& pattern, const std::string& text);
 

@@ -27,6 +27,7 @@ struct Binary {
 struct RunInfo {
   Value spec;           // the spec as used, without "run"; null for a foreign history
   std::string command;  // as typed
+  std::string test_case;  // of a suite, with the number of a later attempt
   std::string assay_version;
   std::string started;                   // "2026-01-02T15:04:05Z"; empty: not known
   std::vector<Binary> binaries;          // under test

@@ -9,6 +9,7 @@
 #include "checkers/base/formatting.h"
 #include "checkers/claims/fault_traits.h"
 #include "checkers/claims/topology.h"
+#include "checkers/cluster/soak.h"
 #include "checkers/episode_context.h"
 #include "checkers/history/fill_records.h"
 #include "checkers/words.h"
@@ -168,6 +169,12 @@ FailureStory story_of(const Report& report, const Failure& failure) {
     events.emplace(begin, clause + (fault->end == kNever
                                         ? ""
                                         : ", until " + point_text(std::max(begin, fault->end), 3)));
+  } else if (const auto soak = soak_record(report.history.header())) {
+    int64_t earlier = 0;
+    for (const auto& [kind, count] : soak->faults) earlier += count;
+    if (earlier > 0)
+      story.after =
+          fmt::format(" after {} in earlier segments", counted(earlier, "fault", "faults"));
   }
   const auto add = [&](const Operation& op, const char* remark) {
     events.emplace(op.invoke_time(),

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
+#include "results/assessment/ledger.h"
 #include "results/files/json_lists.h"
 #include "results/stored/stored_forms.h"
 
@@ -274,6 +275,12 @@ Result<Certificate> certificate_from_value(const Value& value, const std::string
         Inventory::from_lists(texts_in(value["exclusions"]), texts_in(value["unmapped_roles"]));
   certificate.inventory = actual.inventory;
   certificate.assessment.apart_from_known = actual;
+  // Up to rules 7, only the plan said which test cases a pack stands for.
+  for (const PlannedCase& planned : certificate.planned.value_or(std::vector<PlannedCase>()))
+    for (CertificateCell& cell : certificate.cells)
+      if (cell.id == planned.id && certificate.is_older())
+        cell.evidence.purpose.stands_for.insert(planned.members.begin(), planned.members.end());
+  mark_replaced_packs(certificate);
   return certificate;
 }
 

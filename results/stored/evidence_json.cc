@@ -103,6 +103,7 @@ static void fields(JsonFields& f, RunPurpose& x) {
         if (x.control_run) x.control_run->of = std::move(of);
       });
   f(kSparse, "packed", x.packed, "the test cases of a pack");
+  f(kSparse, "stands_for", x.stands_for, "those with this workload");
   f.through(
       kIfSet, "broken_by_tracer", [&] { return x.tracer_crashes.has_value(); },
       [&](bool is_broken) {

@@ -38,6 +38,7 @@ constexpr std::string_view kSpecTail = R"json(
       "properties": {
         "assay": {"type": "string"},
         "command": {"type": "string"},
+        "test_case": {"type": "string"},
         "started": {"type": "string"},
         "nodes": {"type": "array", "items": {"type": "string"}},
         "faults": {"type": "string"},

@@ -4,6 +4,7 @@
 
 #include <csignal>
 #include <filesystem>
+#include <regex>
 
 #include "checkers/history/fill_records.h"
 #include "harness/e2e/sim/testing_simulation.h"
@@ -75,6 +76,21 @@ TEST_F(AgedCluster, CheckComparesTheRecordedAnswersAgain) {
                   found + "\"}]"));
     EXPECT_EQ(command("check edited.jsonl").code, code) << found;
   }
+}
+
+TEST_F(AgedCluster, AFailureBeforeASegmentsFaultsFollowsThoseOfEarlierSegments) {
+  ASSERT_EQ(
+      simulate("--nodes 3 --seed 1 --rate 100 --soak 15s --time-limit 3s --fill 0 --nemesis kill")
+          .code,
+      0);
+  write("edited.jsonl",
+        std::regex_replace(latest("history.jsonl"),
+                           std::regex(R"re(("type":"ok","f":"read"[^\n]*"value":)\d+)re"),
+                           "$01987654", std::regex_constants::format_first_only));
+  const Ended ended = command("check edited.jsonl");
+  EXPECT_EQ(ended.code, 1) << ended.err;
+  EXPECT_THAT(ended.out, HasSubstr("in earlier segments"));
+  EXPECT_THAT(ended.out, testing::Not(HasSubstr("without any fault")));
 }
 
 TEST_F(AgedCluster, EvenAShortSoakUpgradesEveryNode) {

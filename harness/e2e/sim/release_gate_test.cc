@@ -192,6 +192,24 @@ TEST_F(Gate, RefusesACertificateThatItsSuiteHasOutrun) {
   EXPECT_THAT(gate(5), HasSubstr("later ran after the certificate was written"));
 }
 
+// As after a kill, a full disk, or a Slurm task that ended when its suite had given it up.
+TEST_F(Gate, RefusesAViolationThatTheIndexLacksAndResumeRecordsItOnce) {
+  certify(0, "");
+  expect_exit(1,
+              "run --backend sim --seed 1 --nodes 3 --target naive-local-reads --time-limit 8s "
+              "--nemesis partition --fail-fast");
+  const std::string late = folder() + "/runs/late";
+  std::filesystem::rename(std::filesystem::canonical(path("results/runs/latest")), late);
+  EXPECT_THAT(gate(5), HasSubstr("runs/late is invalid, which the certificate does not show"));
+  std::filesystem::remove(late + "/verdict.json");
+  EXPECT_THAT(gate(5), HasSubstr("runs/late is invalid, which the certificate does not show"));
+  EXPECT_THAT(expect_exit(254, "merge " + folder() + " -o all"), HasSubstr("runs/late is invalid"));
+  const std::string resume = "certify --resume " + folder();
+  EXPECT_THAT(expect_exit(1, resume), HasSubstr("in a run that was not recorded"));
+  EXPECT_THAT(expect_exit(1, resume), testing::Not(HasSubstr("in a run that was not recorded")));
+  EXPECT_THAT(gate(5), HasSubstr("expected valid, found invalid"));
+}
+
 TEST_F(Gate, AcceptsAProfileWithinItsOwnTargetTime) {
   write(
       "p.json",

@@ -141,6 +141,33 @@ serve(W))");
                   "--nemesis-interval=1s", "--time-limit=9m"});
 }
 
+TEST_F(OwnWorkloads, AProgramBesideAnotherSeesTheKeysThatTheStoreSees) {
+  write("client.py", R"(from assay_client import *
+class C(Session):
+    def connect(self): pass
+    def perform(self, request): return {"value": request["key"]}
+serve(C))");
+  write("model.py", R"(from assay_workload import *
+class W(Workload):
+    def next(self, random, index): return random.choice(["create", "name"]), None
+    def next_states(self, state, call):
+        if call.returned(call.key): yield state
+serve(W))");
+  write("own.json",
+        R"({"name": "own", "nodes_max": 1, "ops": [], "claims": {"read": "linearizable"},
+    "start": ["redis-server", "--port", "{client_port}", "--protected-mode", "no"],
+    "client": {"command": ["python3", "{bin}/client.py"], "concurrent": true},
+    "workloads": {
+      "a": {"command": ["python3", "{bin}/model.py"], "ops": {"create": "changes", "name": "observes"}},
+      "b": {"command": ["python3", "{bin}/model.py"], "ops": {"create": "changes", "name": "observes"}}}})");
+  expect_exit(0, {"run", "--target=./own.json", "--workload=a", "--beside=b", "--rate=200",
+                  "--nemesis=none", "--time-limit=1s"});
+  std::string histories;
+  for (const auto& run : std::filesystem::directory_iterator(scratch_.path() + "/results/runs"))
+    histories += text_of_file(run.path() / "history.jsonl");
+  EXPECT_THAT(histories, testing::HasSubstr(R"("value":"w2-k)"));
+}
+
 TEST_F(OwnWorkloads, AMistakeInTheDescriptionIsAnInputError) {
   for (const std::string workloads :
        {R"("x": {})", R"("long-fork": {})",

@@ -25,7 +25,7 @@ void WorkloadKeys::begin_segment(const Plan& plan, const std::function<void()>& 
   const int block = std::countr_zero(static_cast<uint64_t>(std::max<int64_t>(plan.segment, 1)));
   next_ = end_ = std::min(block * kFillBlock, kFirstFillKey - kFillBlock);
   if (plan.kind != SegmentKind::kRestored && has_only_plain_changes(plan)) end_ += kFillBlock;
-  prefix_ = plan.key_prefix;
+  prefix_ = plan.added_prefix();
   if (!std::exchange(deletes_later_,
                      plan.kind == SegmentKind::kEarlier && store_.serves(f::delete_)))
     changed_.clear();

@@ -13,7 +13,8 @@
 #include "harness/plan/plan.h"
 #include "harness/signal_flag.h"
 #include "harness/suite/certify/store_programs.h"
-#include "harness/suite/executing/on_slurm.h"
+#include "harness/suite/certify/unrecorded_runs.h"
+#include "harness/suite/executing/slurm_executor.h"
 #include "harness/suite/planning/probe.h"
 #include "harness/suite/planning/tracer_trials.h"
 #include "harness/suite/recording/records.h"
@@ -95,6 +96,13 @@ bool needs_controls(const CertifyRequest& request) {
          (info == nullptr || (info->expected.invalid.empty() && info->expected.blocked.empty()));
 }
 
+std::vector<CertificateCell> with_attempts(std::vector<CertificateCell> records,
+                                           const std::vector<CertificateCell>& attempts) {
+  Ledger ledger(std::move(records));
+  for (const CertificateCell& attempt : attempts) ledger.add(attempt);
+  return ledger.take_all();
+}
+
 Result<RoundsResult> run_with_or_without_tracing(CertifyRequest& request,
                                                  const CertifyOptions& options,
                                                  const std::string& folder,
@@ -111,18 +119,22 @@ Result<RoundsResult> run_with_or_without_tracing(CertifyRequest& request,
                        .control_time = options.control_time,
                        .explains = needs_controls(request),
                        .tries_untraced = true};
+  if (auto earlier = record_unrecorded(request, folder, console); !earlier) return earlier.error();
   for (;; rounds.tries_untraced = false) {
     const auto executor = options.slurm ? make_slurm_executor(folder, *options.slurm, console)
                                         : make_process_executor(folder);
     if (!executor) return executor.error();
     rounds.used = {std::chrono::nanoseconds(std::chrono::steady_clock::now() - began).count()};
     auto result = run_rounds(request, rounds, **executor, console);
-    if (!result || !result->tracer_crashes) return result;
+    if (!result) return result;
+    const auto late = record_unrecorded(request, folder, console);
+    if (!late && !result->disk_filled) return late.error();
+    if (late) result->records = with_attempts(std::move(result->records), *late);
+    if (!result->tracer_crashes) return result;
     console.error(
         "warning: the store fails only while Assay traces it, so the suite begins again untraced");
-    auto changed = record_late_violations(request, folder, result->records, console);
     set_aside_traced_runs(result->records, *result->tracer_crashes);
-    if (changed) changed = turn_off_tracing(request, "tracing breaks the store");
+    auto changed = turn_off_tracing(request, "tracing breaks the store");
     if (changed) changed = replace_records(folder, result->records);
     if (changed) changed = write_request(folder, request);
     if (!changed) return changed.error();
@@ -166,6 +178,7 @@ Value shared_by_shards(CertifyRequest request) {
 std::string merge_remedy(const CertifyRequest& first, const CertifyRequest& other) {
   if (first.seed != other.seed) return "; give every part the same --seed";
   if (first.no_pack != other.no_pack) return "; give --no-pack to every part or to none";
+  if (first.unpacked != other.unpacked) return "; give every part the same --known-failures";
   for (const auto& [one, rest] : {std::pair(&first, &other), {&other, &first}})
     for (const auto& [fault, why] : one->unavailable_faults)
       if (!rest->unavailable_faults.contains(fault))
@@ -186,8 +199,6 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
   auto result = run_with_or_without_tracing(request, options, folder->path, began, console);
   if (!result) return failed(result.error(), console);
 
-  if (auto added = record_late_violations(request, folder->path, result->records, console); !added)
-    return failed(added.error(), console);
   add_missing_records(result->first_round, result->records, result->budget.left_out);
   Certificate certificate = make_certificate(request, result->first_round, std::move(result->records), options.known_failures,
                                              result->budget);
@@ -243,6 +254,8 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
                                             merge_remedy(*request, *one))), console);
     auto part = read_certificate(folder + "/certificate.json");
     if (!part) return failed(part.error(), console);
+    if (auto refused = unrecorded_runs_of(*part, folder); !refused.empty())
+      return failed(input_error(folder + ": " + refused), console);
     // A program that ran in only one part is no difference.
     const auto is_other_build = [&](const HashedFile& file) {
       return std::ranges::count(versions.binaries, file) == 0 &&

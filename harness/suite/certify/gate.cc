@@ -38,7 +38,6 @@ class GateCheck {
       check_options(*request);
       check_length(*request);
     }
-    check_records();
     for (const RequirementResult& result : certificate_.requirements)
       if (!result.met()) unmet_.push_back(result.line());
     if (auto read = check_programs(); !read) return read.error();
@@ -147,22 +146,6 @@ class GateCheck {
     unmet_.push_back(fmt::format("the suite was {}{}; `assay certify --resume` completes it{}",
                                  stop_text(stop), share.empty() ? "" : ", and " + share,
                                  by_option ? ", or --allow-partial accepts it" : ""));
-  }
-
-  // A resumed suite that fails or is killed leaves the earlier certificate in place.
-  void check_records() {
-    const auto records = read_records(folder_);
-    if (!records) return unmet_.push_back(records.error().message);
-    std::set<std::string> covered = {""};
-    for (const CertificateCell& cell : certificate_.cells)
-      for (const CertificateCell* attempt : cell.attempts()) covered.insert(attempt->run_folder);
-    const auto later = std::ranges::find_if(records->cells, [&](const CertificateCell& record) {
-      return !covered.contains(record.run_folder);
-    });
-    if (later != records->cells.end())
-      unmet_.push_back(
-          later->id +
-          " ran after the certificate was written; `assay certify --resume` writes a new one");
   }
 
   std::string names_that_ran() const {

@@ -11,6 +11,7 @@
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/certify/recheck.h"
 #include "harness/suite/certify/store_programs.h"
+#include "harness/suite/certify/unrecorded_runs.h"
 #include "harness/suite/planning/allowed_gaps.h"
 #include "harness/suite/recording/records.h"
 #include "harness/suite/recording/seal.h"
@@ -376,7 +377,11 @@ Result<ExitCode> verify_certificate(const std::string& path, const ModelCommands
   Verification verification(*document, *certificate, folder, models, console);
   const auto code = verification.run();
   if (!code || !gate) return code;
-  if (!certificate->is_older()) add_unmet_verdict(*gate, verification, *unmet);
+  if (!certificate->is_older()) {
+    add_unmet_verdict(*gate, verification, *unmet);
+    if (std::string line = unrecorded_runs_of(*certificate, folder, models); !line.empty())
+      unmet->push_back(std::move(line));
+  }
   if (unmet->empty() && *code == kExitValid && certificate->verdict() != gate->verdict)
     console.say(fmt::format("accepted{}: {}, it is {}", verification.unchecked_text(),
                             gate->known.entries.empty() ? "checked again" : "apart from the known failures",

@@ -1,9 +1,8 @@
-// The steps that certifying through Slurm adds before and after the rounds.
+// Probes a compute node before a suite runs through Slurm.
 #pragma once
 
 #include "harness/suite/executing/slurm_executor.h"
 #include "harness/suite/suite.h"
-#include "results/assessment/certificate.h"
 
 namespace assay {
 
@@ -14,9 +13,5 @@ Result<void> probe_slurm_node(CertifyRequest& request, const std::string& out,
 
 // The node's side: prints the request in `folder` as probe_machines() completes it.
 Result<void> print_probed_request(const std::string& folder, const std::string& bin_dir);
-
-// Adds those of slurm_violations() that the records lack, also to the folder's file.
-Result<void> record_late_violations(const CertifyRequest& request, const std::string& folder,
-                                    std::vector<CertificateCell>& records, Console& console);
 
 }  // namespace assay

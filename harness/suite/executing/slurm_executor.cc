@@ -7,22 +7,13 @@
 #include "harness/plan/deadline.h"
 #include "harness/signal_flag.h"
 #include "harness/suite/executing/attempt_command.h"
+#include "results/files/json_lists.h"
 
 namespace assay {
 namespace {
 
 constexpr int kSlurmSubmissionsMax = 3;
 constexpr Nanos kSlurmReportTime = seconds(600);  // for checking and reports, after the deadline
-
-// Slurm's SIGTERM also reaches the store's servers, so their exits then prove nothing.
-bool slurm_task_proved_violation(const RunAttempt& attempt, const SlurmResult& result) {
-  if (!result.signalled) return is_violation(attempt.outcome());
-  if (!attempt.verdict) return false;
-  const auto& checks = attempt.verdict->children;
-  return std::any_of(checks.begin(), checks.end(), [](const Verdict& check) {
-    return check.safety == Safety::kInvalid && check.name != "node-exits";
-  });
-}
 
 class SlurmExecutor : public Executor {
  public:
@@ -81,8 +72,7 @@ class SlurmExecutor : public Executor {
 
   Result<void> enqueue(AttemptCommand command, Nanos duration) {
     if (!queue_->health()) return queue_->health();
-    SlurmCommand task{command.is_recheck() ? "" : command.test_case.id, command.arguments,
-                      duration + kSlurmReportTime};
+    SlurmCommand task{command.arguments, duration + kSlurmReportTime};
     task.argv.insert(task.argv.begin(), site_.program);
     jobs_.push_back({std::move(command), queue_->add(std::move(task))});
     return {};
@@ -107,7 +97,9 @@ class SlurmExecutor : public Executor {
     const SlurmResult& result = task.result;
     RunAttempt attempt = job.command.result(result.exit, result.signalled || job.cancelled);
     attempt.took += result.took;
-    if (slurm_task_proved_violation(attempt, result)) return attempt;
+    if (result.signalled ? attempt.verdict && stands_despite_preemption(*attempt.verdict)
+                         : is_violation(attempt.outcome()))
+      return attempt;
     if (result.signalled) {
       // Resubmitting could hide a run that hangs.
       if (result.took >= task.command.time_limit)
@@ -167,18 +159,26 @@ Result<std::unique_ptr<Executor>> make_slurm_executor(const std::string& folder,
       std::make_unique<SlurmExecutor>(folder, site, std::move(*queue), console));
 }
 
-std::multimap<std::string, RunAttempt> slurm_violations(const std::string& folder) {
-  std::multimap<std::string, RunAttempt> violations;
-  if (!std::filesystem::exists(folder + "/slurm")) return violations;
+std::set<std::string> preempted_runs(const std::string& folder) {
+  std::set<std::string> names;
+  if (!std::filesystem::exists(folder + "/slurm")) return names;
   for (const auto& file : std::filesystem::recursive_directory_iterator(folder + "/slurm")) {
     if (file.path().extension() != ".result") continue;
     const auto result = read_slurm_result(file.path());
-    if (!result || result->label.empty()) continue;
-    RunAttempt attempt = AttemptCommand{}.result(result->exit, result->signalled);
-    if (slurm_task_proved_violation(attempt, *result))
-      violations.emplace(result->label, std::move(attempt));
+    if (!result || !result->signalled) continue;
+    const Value printed = AttemptCommand{}.result(result->exit, true).printed;
+    Value::Array reports = items_in(printed["beside"]);
+    reports.push_back(printed);
+    for (const Value& report : reports)
+      names.insert(std::filesystem::path(report.text_or("run_folder", "")).filename());
   }
-  return violations;
+  return names;
+}
+
+bool stands_despite_preemption(const Verdict& verdict) {
+  return std::ranges::any_of(verdict.children, [](const Verdict& check) {
+    return check.safety == Safety::kInvalid && check.name != "node-exits";
+  });
 }
 
 }  // namespace assay

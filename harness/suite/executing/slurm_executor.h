@@ -1,6 +1,8 @@
 // The executor that runs each attempt as a Slurm task (docs/nightly.md).
 #pragma once
 
+#include <set>
+
 #include "harness/suite/executing/executor.h"
 #include "harness/suite/executing/slurm_queue.h"
 
@@ -11,8 +13,9 @@ namespace assay {
 Result<std::unique_ptr<Executor>> make_slurm_executor(const std::string& folder,
                                                       const SlurmSite& site, Console& console);
 
-// The violations that any task of the folder has proved, by test case. Unlike wait(), this covers
-// tasks that finished after they were given up, or after their driver was killed.
-std::multimap<std::string, RunAttempt> slurm_violations(const std::string& folder);
+// The names of the run folders whose tasks Slurm has signalled.
+std::set<std::string> preempted_runs(const std::string& folder);
+// The signal also reaches the store's servers, so their exits then prove nothing.
+bool stands_despite_preemption(const Verdict& verdict);
 
 }  // namespace assay

@@ -185,21 +185,8 @@ TEST_F(SlurmExecutorTest, WaitsOutARateLimit) {
 TEST_F(SlurmExecutorTest, PreemptionIsNoCrashButHidesNoAnomaly) {
   EXPECT_THAT(run(1, {{.action = preempted_ + reports(Safety::kInvalid, "node-exits")}}),
               ElementsAre("valid"));
-  EXPECT_TRUE(slurm_violations(folder_).empty());
+  EXPECT_EQ(preempted_runs(folder_).size(), 1u);
   EXPECT_THAT(run(1, {{.action = preempted_ + reports(Safety::kInvalid)}}), ElementsAre("invalid"));
-}
-
-TEST_F(SlurmExecutorTest, ALateViolationIsRecordedOnce) {
-  EXPECT_THAT(run(1, {{"NODE_FAIL", reports(Safety::kInvalid), seconds(500)}}),
-              ElementsAre("valid"));
-  advance(seconds(500));
-  std::vector<CertificateCell> records = {blank_record(make_suite(request_, 0)->cells.at(0))};
-  records[0].evidence.completion = Status::kValid;
-  for (int i = 0; i < 2; ++i)
-    ASSERT_TRUE(record_late_violations(request_, folder_, records, console_).ok());
-  ASSERT_EQ(records.size(), 1u);
-  EXPECT_EQ(records[0].status(), Status::kInvalid);
-  EXPECT_EQ(records[0].earlier_attempts.size(), 1u);
 }
 
 TEST_F(SlurmExecutorTest, FailFastCancelsTheOtherTasks) {

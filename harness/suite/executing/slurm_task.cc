@@ -18,7 +18,7 @@ started=$(date +%s%3N)
 "$@" >"$task.out" 2>"$task.err"
 code=$?
 set -e
-printf '%s\n' "$label" "$(tail -n 1 "$task.err")" \
+printf '%s\n' "$(tail -n 1 "$task.err")" \
   "$code $signalled $(($(date +%s%3N) - started))" | cat - "$task.out" >"$task.tmp"
 mv "$task.tmp" "$task.result"
 rm -f "$task.out"
@@ -33,7 +33,7 @@ std::string slurm_batch_script(const std::vector<SlurmCommand>& commands,
       fmt::format("#!/bin/sh\ntask={}/$SLURM_ARRAY_TASK_ID\ncase $SLURM_ARRAY_TASK_ID in\n",
                   shell_word(folder));
   for (size_t i = 0; i < commands.size(); ++i) {
-    script += fmt::format("  {}) label={}; set --", i, shell_word(commands[i].label));
+    script += fmt::format("  {}) set --", i);
     for (const std::string& argument : commands[i].argv) script += " " + shell_word(argument);
     script += " ;;\n";
   }
@@ -51,7 +51,6 @@ std::optional<SlurmResult> read_slurm_result(const std::string& path) {
   SlurmResult result;
   int code = 0;
   int64_t took_ms = 0;
-  std::getline(lines, result.label);
   std::getline(lines, result.exit.last_error_line);
   if (!(lines >> code >> result.signalled >> took_ms)) return std::nullopt;
   std::getline(lines >> std::ws, result.exit.output, '\0');

@@ -11,13 +11,11 @@
 namespace assay {
 
 struct SlurmCommand {
-  std::string label;  // one line; copied into the result
   std::vector<std::string> argv;
   Nanos time_limit;
 };
 
 struct SlurmResult {
-  std::string label;
   CapturedProcess::Exit exit;
   bool signalled = false;  // the task got SIGTERM: preempted, cancelled or out of time
   Nanos took;

@@ -152,10 +152,11 @@ Result<void> CaseFitter::plan_any_workload(const Target& target) {
   std::vector<std::string> workloads;
   for (const ListedWorkload& listed : target.workloads()) workloads.push_back(listed.name);
   for (const Workload* workload : all_workloads()) workloads.emplace_back(workload->name());
-  for (const auto make : {plan_claimed_workload, make_plan}) {
+  for (const bool must_be_claimed : {true, false}) {
     for (const std::string& workload : workloads) {
       spec_.workload = workload;
-      auto served = make(spec_, &info_);
+      auto served =
+          must_be_claimed ? plan_claimed_workload(spec_, &info_) : make_plan(spec_, &info_);
       if (!served) continue;
       plan_ = std::move(*served);
       return {};
@@ -264,7 +265,8 @@ Result<Fit> CaseFitter::fit(ProfileCase entry) const {
                        .control_for = entry.control_for,
                        .name = entry.name,
                        .purpose = purpose_of(*plan),
-                       .duration = expected_duration(*plan)};
+                       .duration = expected_duration(*plan),
+                       .has_own_rate = entry.spec.rate != request_.profile.defaults.rate};
   if (entry.control_for) return fit;
   if (!spec->soak) fit.cell->items = planned_items(*plan);  // its history is only the last segment
   fit.cell->variations = variations_of(*spec, *plan);

@@ -14,7 +14,7 @@ namespace assay {
 // can be resumed.
 class FollowUps {
  public:
-  FollowUps(const CertifyRequest& request, const KnownFailures& known, const RecordSet& records,
+  FollowUps(const CertifyRequest& request, const KnownFailures& known, const Ledger& records,
             const std::string& folder, bool tries_untraced, Nanos time)
       : request_(request),
         known_(known),
@@ -39,7 +39,7 @@ class FollowUps {
 
   const CertifyRequest& request_;
   const KnownFailures& known_;
-  const RecordSet& records_;
+  const Ledger& records_;
   const std::string& folder_;  // the suite's
   const bool tries_untraced_;
   const Nanos time_;

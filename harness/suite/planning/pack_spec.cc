@@ -35,7 +35,6 @@ std::string fixed_part(TestSpec spec) {
   spec.time_limit = spec.deadline = {};
   spec.min_faults = 0;
   spec.vary_values = false;
-  if (spec.rate > 0) spec.rate = std::max(spec.rate, kSharedRateMax);
   return spec_to_value(spec).to_json();
 }
 
@@ -122,9 +121,8 @@ void merge_loads(const std::vector<PackMember>& members, TestSpec& spec) {
     if (own.workload != spec.workload) add_new({own.workload}, spec.beside);
     spec.set.insert(own.set.begin(), own.set.end());
     spec.vary_values |= own.vary_values;
-    spec.rate = std::max(spec.rate, own.rate);
   }
-  if (spec.rate <= kSharedRateMax)
+  if (spec.rate <= kSharedRateMax && !members.front().cell->has_own_rate)
     spec.rate = std::clamp(spec.rate * 3 / 2 / (1 + std::ssize(spec.beside)),
                            std::min(spec.rate, kWorkloadRateMin), spec.rate);
 }
@@ -148,7 +146,9 @@ std::optional<PackMember> pack_member(const SuiteCell& cell, const Plan& plan) {
                     .faults = fault_part(spec),
                     .goals = goals_of(plan),
                     .has_plain_registers = plan.workload->has_plain_registers()};
-  if (needs_own_store(plan)) member.cluster += spec.workload;
+  // A workload beside another has one group of clients, whatever its test case names.
+  if (needs_own_store(plan) || spec.concurrency || spec.concurrency_per_node > 0)
+    member.cluster += spec.workload;
   if (!plan.pacing || !std::ranges::all_of(plan.faults, tolerates_other_goals))
     member.cluster += member.faults;
   if (!plan.pacing) return member;

@@ -6,6 +6,7 @@
 #include "harness/plan/items.h"
 #include "harness/suite/planning/pack_spec.h"
 #include "harness/suite/planning/purpose.h"
+#include "results/assessment/triage.h"
 
 namespace assay {
 namespace {
@@ -102,8 +103,11 @@ class Packer {
       cell.purpose = purpose_of(own);
       cell.purpose.packed = names;
       cell.items = planned_items(own);
-      for (const PackMember& member : pack.members)
-        if (member.cell->cell.spec.workload == workload) cell.members.push_back(*member.cell);
+      for (const PackMember& member : pack.members) {
+        if (member.cell->cell.spec.workload != workload) continue;
+        cell.members.push_back(*member.cell);
+        cell.purpose.stands_for.insert(member.cell->cell.id);
+      }
     }
     return cells;
   }
@@ -117,7 +121,9 @@ class Packer {
 }  // namespace
 
 std::vector<SuiteCell> packed_cells(const std::vector<SuiteCell>& cells,
-                                    const std::set<size_t>& required, const CaseFitter& fitter) {
+                                    const std::set<size_t>& required,
+                                    const std::set<std::string>& unpacked,
+                                    const CaseFitter& fitter) {
   std::vector<SuiteCell> ranked = cells;
   Packer packer(fitter);
   std::map<size_t, std::vector<SuiteCell>> by_place;
@@ -125,7 +131,11 @@ std::vector<SuiteCell> packed_cells(const std::vector<SuiteCell>& cells,
     SuiteCell& cell = ranked[place];
     // The runs with other kinds of token are compared with this one.
     const bool has_twin = std::ranges::count(cells, cell.name, &SuiteCell::name) > 1;
-    const bool is_ordinary = !cell.control_for && !cell.purpose.beyond_claims && !has_twin;
+    // A known failure that is limited to this case must excuse nothing in others.
+    const bool has_known_failure = std::ranges::any_of(
+        unpacked, [&](const std::string& name) { return names_test_case(name, cell.cell.id); });
+    const bool is_ordinary =
+        !cell.control_for && !cell.purpose.beyond_claims && !has_twin && !has_known_failure;
     const auto plan = is_ordinary ? fitter.plan(cell.cell.spec) : input_error("");
     auto member = plan ? pack_member(cell, *plan) : std::nullopt;
     if (!member) {

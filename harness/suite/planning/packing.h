@@ -10,6 +10,8 @@ inline constexpr const char* kPackPrefix = "pack.";
 
 // Each pack takes the place of its first member. One of `required` shares only with the others.
 std::vector<SuiteCell> packed_cells(const std::vector<SuiteCell>& cells,
-                                    const std::set<size_t>& required, const CaseFitter& fitter);
+                                    const std::set<size_t>& required,
+                                    const std::set<std::string>& unpacked,
+                                    const CaseFitter& fitter);
 
 }  // namespace assay

@@ -168,7 +168,7 @@ TEST_F(PackingTest, CasesShareOnlyWhatTheyAgreeOn) {
   for (const char* members :
        {R"("nodes": 5)", R"("roles": "frequent-snapshots")", R"("workload": "watch")",
         R"("nemesis": "kill:leader")", R"("nemesis": "power-loss")", R"("rate": 3000)",
-        R"("set": {"register.cas": "false"})",
+        R"("rate": 10)", R"("set": {"register.cas": "false"})",
         R"("time_limit": "70s", "min_faults": 2, "sequences": "none", "value_bytes": 99)"})
     EXPECT_THAT(ids_with(members), ElementsAre("a", "b")) << members;
 }
@@ -188,6 +188,26 @@ TEST_F(PackingTest, TheMembersOfAVacuousPackTakeItsPlace) {
   EXPECT_THAT(certificate_.assessment.actual.reason,
               testing::Not(testing::HasSubstr("coverage in")));
   EXPECT_THAT(run(with_cases(kTwoCases), {}), ElementsAre()) << "all have run";
+}
+
+TEST_F(PackingTest, AVacuousPackOfALaterRoundLeavesItsCasesOpenToo) {
+  CertifyRequest request = with_cases(kTwoCases);
+  request.profile.rounds = 2;
+  const std::vector<SuiteCell> later = suite_of(request, 1).cells;
+  const std::vector<std::string> cases = ids_of(later.at(0).members);
+  EXPECT_THAT(run(request, {later[0].cell.id}), testing::IsSupersetOf(cases));
+  std::erase_if(certificate_.cells, [&](const CertificateCell& one) { return one.id == cases[1]; });
+  assess_certificate(certificate_, {});
+  EXPECT_THAT(certificate_.assessment.actual.reason,
+              testing::HasSubstr("insufficient coverage in " + later[0].cell.id));
+}
+
+TEST_F(PackingTest, AWorkloadWithoutAVerdictRunsAloneOnceItsPackHasOne) {
+  // The scripted executor reports only a pack's first workload.
+  const CertifyRequest request = with_cases(
+      R"({"name": "a", "required": true}, {"name": "c", "required": true, "workload": "list-append"})");
+  EXPECT_THAT(run(request, {}), testing::Contains("c"));
+  EXPECT_THAT(certificate_.assessment.actual.reason, testing::Not(testing::HasSubstr("not run")));
 }
 
 TEST_F(PackingTest, ACertificateCountsThePacksFaultsOnceAndEachOfItsTestCases) {
@@ -218,14 +238,17 @@ TEST_F(PackingTest, ACertificateCountsThePacksFaultsOnceAndEachOfItsTestCases) {
   EXPECT_THAT(cases_left_out(none), ElementsAre("a", "b", "c"));
 }
 
-TEST_F(PackingTest, AKnownFailureOfATestCaseIsKnownInItsPack) {
+TEST_F(PackingTest, AKnownFailureHoldsInAPackOnlyIfItNamesAllItsCases) {
   RunEvidence run = testing_evidence::failing(testing_evidence::violation("durable"), "pack.a");
   run.purpose.packed = {"a", "b"};
   KnownFailures known{.entries = {{.fingerprint = "*", .reason = "ticket", .symptoms = {"*"}}}};
-  known.entries[0].cases = {"b"};
+  known.entries[0].cases = {"a", "b"};
   EXPECT_TRUE(without_excused(run, known).findings.empty());
-  known.entries[0].cases = {"c"};
+  known.entries[0].cases = {"b"};
   EXPECT_FALSE(without_excused(run, known).findings.empty());
+  CertifyRequest request = with_cases(kTwoCases);
+  request.unpacked = {"b"};
+  EXPECT_THAT(ids_of(suite_of(request).cells), ElementsAre("a", "b"));
 }
 
 }  // namespace

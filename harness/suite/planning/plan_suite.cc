@@ -474,7 +474,8 @@ class SuitePlanner {
   void pack(int round) {
     std::set<size_t> all;
     while (round == 0 && all.size() < suite_.cells.size()) all.insert(all.size());
-    suite_.cells = packed_cells(suite_.cells, required_cases(suite_, all, {}, {}), fitter_);
+    suite_.cells =
+        packed_cells(suite_.cells, required_cases(suite_, all, {}, {}), request_.unpacked, fitter_);
     for (const SuiteCell& cell : suite_.cells)
       if (cell.is_pack()) suite_.case_names.push_back(cell.cell.id);
   }

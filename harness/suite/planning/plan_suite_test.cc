@@ -350,7 +350,7 @@ TEST_F(PlanSuiteTest, EachShardGetsACaseThatIsRepeatedIfItMissesAnItem) {
   const SuiteCell& cell = *std::ranges::find(suite.cells, "cover.group.s2", &SuiteCell::name);
   CertificateCell record = best_record(cell);
   ASSERT_EQ(record.evidence.exercised.erase(item::place_at_crash_points("s2")), 1U);
-  RecordSet records;
+  Ledger records;
   records.add(record);
   EXPECT_TRUE(is_last_chance(suite, cell, records));
   records.add(best_record(cell));

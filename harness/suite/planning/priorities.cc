@@ -78,7 +78,7 @@ CertificateCell best_record(const SuiteCell& cell) {
 }
 
 std::set<size_t> required_cases(const Suite& suite, const std::set<size_t>& waiting,
-                                const RecordSet& records, const KnownFailures& known) {
+                                const Ledger& records, const KnownFailures& known) {
   std::vector<RunEvidence> runs;
   for (const SuiteCell& cell : suite.cells) {
     const CertificateCell* record = records.find(cell.cell.id);
@@ -114,7 +114,7 @@ std::set<size_t> required_cases(const Suite& suite, const std::set<size_t>& wait
   return required;
 }
 
-bool is_last_chance(const Suite& suite, const SuiteCell& cell, const RecordSet& records) {
+bool is_last_chance(const Suite& suite, const SuiteCell& cell, const Ledger& records) {
   ItemSet missing = suite.inventory.required();
   std::erase_if(missing, [&](const ItemId& id) { return !cell.items.contains(id); });
   const auto take = [&](const ItemSet& items) {

@@ -16,10 +16,10 @@ CertificateCell best_record(const SuiteCell& cell);
 // them or a required item none, and the negative controls. Earlier cells are preferred. One without
 // a conclusive record is assumed to go as planned.
 std::set<size_t> required_cases(const Suite& suite, const std::set<size_t>& waiting,
-                                const RecordSet& records, const KnownFailures& known);
+                                const Ledger& records, const KnownFailures& known);
 
 // Whether a cell has missed a required item that no other one has tested or can still test.
-bool is_last_chance(const Suite& suite, const SuiteCell& cell, const RecordSet& records);
+bool is_last_chance(const Suite& suite, const SuiteCell& cell, const Ledger& records);
 
 // The indexes of all cells. First come, in the profile's order, those with an item, cluster size or
 // setting that no earlier one has. The others follow by the pairs of items that they add.

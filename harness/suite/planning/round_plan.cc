@@ -34,14 +34,15 @@ size_t first_of_run(const Suite& suite, size_t index) {
 
 }  // namespace
 
-RoundPlan::RoundPlan(Suite suite, const Options& options, const RecordSet& records,
+RoundPlan::RoundPlan(Suite suite, const Options& options, const Ledger& records,
                      const KnownFailures& known, LoadSizing& sizing)
     : suite_(std::move(suite)),
       options_(options),
       records_(records),
       known_(known),
       sizing_(sizing),
-      schedule_(schedule_options(options)) {
+      schedule_(schedule_options(options)),
+      entries_(planned_) {
   std::vector<size_t> order(suite_.cells.size());
   std::iota(order.begin(), order.end(), 0);
   if (options.time.budget != kNever) order = cases_by_value(suite_);
@@ -52,28 +53,38 @@ RoundPlan::RoundPlan(Suite suite, const Options& options, const RecordSet& recor
   for (const size_t index : order)
     if (const SuiteCell& cell = suite_.cells[index];
         cell.purpose.repeats_failure || records.find(cell.cell.id) != nullptr)
-      promised_.insert(first_of_run(suite_, index));
+      entries_[first_of_run(suite_, index)].is_promised = true;
   std::stable_partition(order.begin(), order.end(),
-                        [&](size_t index) { return promised_.contains(index); });
+                        [&](size_t index) { return entries_[index].is_promised; });
   // A soak must start at once, unless a limit would cut it off and leave the certificate
   // incomplete.
   const auto soaks = [&](size_t index) {
     return suite_.cells[index].cell.spec.soak &&
            suite_.cells[index].duration * 2 <= options.time.limit;
   };
-  const auto others = std::stable_partition(order.begin(), order.end(), soaks);
-  promised_.insert(order.begin(), others);
-  for (const size_t index : order) enqueue(first_of_run(suite_, index));
+  std::stable_partition(order.begin(), order.end(), soaks);
+  for (const size_t index : order) {
+    entries_[index].is_promised |= soaks(index);
+    enqueue(first_of_run(suite_, index));
+  }
   update_required();
-  promised_ = required_;  // as --plan says, also if another run happens to cover their items
-  for (const size_t index : order) unpack(index);
+  // As --plan says, also if another run happens to cover their items.
+  for (const size_t index : required_) entries_[index].is_promised = true;
+  for (const size_t index : order) follow_ledger(index);
   update_required();
 }
 
-void RoundPlan::add_required(SuiteCell cell) {
-  promised_.insert(suite_.cells.size());
+size_t RoundPlan::add(SuiteCell cell) {
   suite_.cells.push_back(std::move(cell));
-  if (suite_.cells.back().runs_beside.empty()) enqueue(suite_.cells.size() - 1);
+  entries_.emplace_back();
+  return entries_.size() - 1;
+}
+
+void RoundPlan::add_required(SuiteCell cell) {
+  const size_t index = add(std::move(cell));
+  entries_[index].is_promised = true;
+  if (suite_.cells[index].runs_beside.empty()) enqueue(index);
+  follow_ledger(index);
   update_required();
 }
 
@@ -91,7 +102,7 @@ TestCase RoundPlan::sized_case(size_t index, Nanos now) {
   const RoundTime& time = options_.time;
   if (time.budget == kNever || !is_sized(cell)) return sized;
   TestSpec& spec = sized.spec;
-  costs_[index] = sizing_.lower(spec);
+  entries_[index].cost = sizing_.lower(spec);
   // No run takes the time of many others. Its last fault and its audit need time of their own.
   Nanos overtime = std::max(time.budget / kOvertimesPerBudget, cell.duration - spec.time_limit);
   // There are several for each action, and on a slow store their repetitions would leave no time
@@ -106,17 +117,17 @@ TestCase RoundPlan::sized_case(size_t index, Nanos now) {
 
 void RoundPlan::attempt_ended(const RunAttempt& attempt) {
   const SuiteCell& cell = suite_.cells[attempt.test_case];
-  if (const auto cost = costs_.find(attempt.test_case); cost != costs_.end())
-    sizing_.measure(attempt, cell.duration, cost->second);
-  unpack(attempt.test_case);
-  for (const size_t index : cells_beside(attempt.test_case)) unpack(index);
+  if (const auto cost = entries_[attempt.test_case].cost)
+    sizing_.measure(attempt, cell.duration, *cost);
+  follow_ledger(attempt.test_case);
+  for (const size_t index : cells_beside(attempt.test_case)) follow_ledger(index);
   update_required();
 }
 
 std::vector<std::string> RoundPlan::left_out() const {
   std::vector<std::string> ids;
   for (const ScheduledCase& one : schedule_.waiting()) {
-    if (one.required) continue;
+    if (one.required || (!options_.owes_evidence && one.index < planned_)) continue;
     ids.push_back(suite_.cells[one.index].cell.id);
     for (const size_t index : cells_beside(one.index)) ids.push_back(suite_.cells[index].cell.id);
   }
@@ -124,7 +135,7 @@ std::vector<std::string> RoundPlan::left_out() const {
 }
 
 void RoundPlan::enqueue(size_t index) {
-  if (!enqueued_.insert(index).second) return;
+  if (std::exchange(entries_[index].place, Place::kQueued) == Place::kQueued) return;
   const SuiteCell& cell = suite_.cells[index];
   schedule_.add({.index = index,
                  .expected = cell.duration,
@@ -133,48 +144,52 @@ void RoundPlan::enqueue(size_t index) {
                  .urgent = cell.purpose.control_run.has_value()});
 }
 
-// Whatever kept a pack from its goals may spare most of its members, so they then run one by one.
-void RoundPlan::unpack(size_t index) {
-  const CertificateCell* record = records_.find(suite_.cells[index].cell.id);
-  if (record == nullptr || !suite_.cells[index].is_pack()) return;
-  const Status completion = record->evidence.completion;
-  if (completion == Status::kUnknown && !suite_.cells[index].runs_beside.empty()) {
-    // Unless the pack as a whole runs again.
-    const CertificateCell* first = records_.find(suite_.cells[index].runs_beside);
-    if (first == nullptr || first->status() == Status::kUnknown ||
-        first->status() == Status::kNotRun)
-      return;
-    promised_.insert(index);
-    if (record->status() == Status::kUnknown) return enqueue(index);
-  }
-  if (record->status() == Status::kUnknown || record->status() == Status::kFailed ||
-      record->status() == Status::kNotRun || !options_.owes_evidence ||
-      !unpacked_.insert(index).second)
+// Whatever kept a pack from its goals may spare most of its test cases, so they then run one by
+// one.
+void RoundPlan::follow_ledger(size_t index) {
+  if (!suite_.cells[index].is_pack()) return;
+  const CaseState state = records_.state(suite_.cells[index].cell.id,
+                                         suite_.cells[first_of_run(suite_, index)].cell.id);
+  if (state == CaseState::kPending || (state == CaseState::kDecided && !options_.owes_evidence))
     return;
+  if (state == CaseState::kUndecided) {
+    entries_[index].is_promised = true;
+    return enqueue(index);
+  }
   for (SuiteCell member : std::vector(suite_.cells[index].members)) {
-    const bool has_begun = records_.find(member.cell.id) != nullptr;
-    const bool is_spare = completion == Status::kValid && !has_begun;
-    if (is_spare) member.priority = CasePriority::kLast;
-    if (has_begun) promised_.insert(suite_.cells.size());
-    suite_.cells.push_back(std::move(member));
-    is_spare ? void(spare_.insert(suite_.cells.size() - 1)) : enqueue(suite_.cells.size() - 1);
+    const std::string id = member.cell.id;
+    if (std::ranges::any_of(suite_.cells, [&](const SuiteCell& one) { return one.cell.id == id; }))
+      continue;
+    const bool has_begun = records_.find(id) != nullptr;
+    const size_t alone = add(std::move(member));
+    if (state == CaseState::kDecided && !has_begun) {
+      suite_.cells[alone].priority = CasePriority::kLast;
+      entries_[alone].place = Place::kSpare;
+    } else {
+      entries_[alone].is_promised = has_begun || state == CaseState::kUnjudged;
+      enqueue(alone);
+    }
   }
 }
 
 // A run may give less evidence than planned, for example if no fault has hit the leader.
 void RoundPlan::update_required() {
-  required_ = promised_;
-  if (options_.owes_evidence && (options_.time.deadline != kNever || !spare_.empty())) {
-    std::set<size_t> waiting = spare_;
-    for (const ScheduledCase& one : schedule_.waiting()) {
-      if (promised_.contains(one.index) || options_.time.deadline == kNever) continue;
-      waiting.insert(one.index);
-      for (const size_t index : cells_beside(one.index)) waiting.insert(index);
-    }
-    for (const size_t index : required_cases(suite_, waiting, records_, known_)) {
+  required_.clear();
+  std::set<size_t> dispensable;
+  for (size_t index = 0; index < entries_.size(); ++index) {
+    if (entries_[index].is_promised) required_.insert(index);
+    if (entries_[index].place == Place::kSpare) dispensable.insert(index);
+  }
+  for (const ScheduledCase& one : schedule_.waiting()) {
+    if (entries_[one.index].is_promised || options_.time.deadline == kNever) continue;
+    dispensable.insert(one.index);
+    for (const size_t index : cells_beside(one.index)) dispensable.insert(index);
+  }
+  if (options_.owes_evidence && !dispensable.empty()) {
+    for (const size_t index : required_cases(suite_, dispensable, records_, known_)) {
       required_.insert(first_of_run(suite_, index));
-      if (spare_.erase(index) == 0) continue;
-      promised_.insert(index);
+      if (entries_[index].place != Place::kSpare) continue;
+      entries_[index].is_promised = true;
       enqueue(index);
     }
   }

@@ -2,6 +2,7 @@
 // the load and the length of each. Pure. See docs/reference/profiles.md.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -28,8 +29,8 @@ class RoundPlan {
     std::map<std::string, int64_t> earlier_nights;  // that ran each test case
   };
   // The references must outlive it.
-  RoundPlan(Suite suite, const Options& options, const RecordSet& records,
-            const KnownFailures& known, LoadSizing& sizing);
+  RoundPlan(Suite suite, const Options& options, const Ledger& records, const KnownFailures& known,
+            LoadSizing& sizing);
 
   const Suite& suite() const { return suite_; }
   Schedule& schedule() { return schedule_; }
@@ -40,25 +41,36 @@ class RoundPlan {
   TestCase sized_case(size_t index, Nanos now);
   // After the attempt has been recorded.
   void attempt_ended(const RunAttempt& attempt);
-  // The waiting test cases that the certificate can do without.
+  // The waiting test cases that the certificate can do without. Of later rounds it lists only those
+  // that a pack has left open.
   std::vector<std::string> left_out() const;
 
  private:
+  enum class Place : uint8_t {
+    kBeside,  // another cell's run is also its own
+    kSpare,   // its pack has decided it, so it runs only if evidence is missing
+    kQueued,
+  };
+  struct Entry {
+    Place place = Place::kBeside;
+    bool is_promised = false;    // required, whatever the other runs show
+    std::optional<double> cost;  // of a run that was sized, as LoadSizing has it
+  };
+
+  size_t add(SuiteCell cell);
   void enqueue(size_t index);
-  void unpack(size_t index);
+  void follow_ledger(size_t index);
   void update_required();
 
   Suite suite_;
   const Options options_;
-  const RecordSet& records_;
+  const Ledger& records_;
   const KnownFailures& known_;
   LoadSizing& sizing_;
   Schedule schedule_;
-  std::set<size_t> promised_;  // begun in an earlier session, or called for by a failure
-  std::set<size_t> required_;
-  std::map<size_t, double> costs_;  // of the runs that were sized, as LoadSizing has them
-  std::set<size_t> enqueued_, unpacked_;
-  std::set<size_t> spare_;  // members of valid packs: they run only if evidence is missing
+  const size_t planned_ = suite_.cells.size();  // further cells follow those
+  std::vector<Entry> entries_;                  // as the cells
+  std::set<size_t> required_;                   // for now
 };
 
 }  // namespace assay

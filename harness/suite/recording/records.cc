@@ -26,6 +26,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr const char* kBegunFile = "/begun.jsonl";
+
 std::string relative_to(const std::string& path, const std::string& folder) {
   std::error_code error;
   const fs::path relative = fs::relative(path, folder, error);
@@ -35,6 +37,29 @@ std::string relative_to(const std::string& path, const std::string& folder) {
 std::string record_line(CertificateCell attempt) {
   attempt.earlier_attempts.clear();
   return cell_to_value(attempt).to_json();
+}
+
+Result<Records> read_record_lines(const std::string& path) {
+  Records records;
+  if (!fs::exists(path)) return records;
+  auto text = read_file(path);
+  if (!text) return text.error();
+  std::istringstream lines(*text);
+  Ledger cells;
+  int number = 1;
+  for (std::string line; std::getline(lines, line); ++number) {
+    if (line.empty()) continue;
+    auto value = parse_json(line, "");
+    const auto valid = value ? validate_form(*value, "certificate-cell", line, "") : value.error();
+    if (!valid) {  // ":1:column: what" of the line
+      records.warnings.push_back(path + ":" + std::to_string(number) +
+                                 valid.error().message.substr(2) + ": repeating its run");
+      continue;
+    }
+    cells.add(cell_from_value(*value));
+  }
+  records.cells = cells.take_all();
+  return records;
 }
 
 }  // namespace
@@ -175,29 +200,6 @@ bool shows_violation(const CertificateCell& record, const KnownFailures& known) 
   return !record.control_for && !without_excused(record.full_evidence(), known).findings.empty();
 }
 
-void RecordSet::add(CertificateCell attempt) {
-  const auto [slot, is_first] = by_id_.try_emplace(attempt.id);
-  if (!is_first) {
-    const auto last = slot->second;
-    attempt.earlier_attempts = std::exchange(last->earlier_attempts, {});
-    const bool is_recheck = !attempt.run_folder.empty() && attempt.run_folder == last->run_folder;
-    if (!is_recheck && last->status() != Status::kNotRun) attempt.earlier_attempts.push_back(std::move(*last));
-    records_.erase(last);
-  }
-  slot->second = records_.insert(records_.end(), std::move(attempt));
-}
-
-const CertificateCell* RecordSet::find(const std::string& id) const {
-  const auto found = by_id_.find(id);
-  return found == by_id_.end() ? nullptr : &*found->second;
-}
-
-std::vector<CertificateCell> RecordSet::take_all() {
-  by_id_.clear();
-  auto all = std::exchange(records_, {});
-  return {std::make_move_iterator(all.begin()), std::make_move_iterator(all.end())};
-}
-
 void add_missing_records(const Suite& suite, std::vector<CertificateCell>& records, const std::vector<std::string>& left_out) {
   for (const SuiteCell& cell : suite.cells)
     if (std::ranges::count(records, cell.cell.id, &CertificateCell::id) + std::ranges::count(left_out, cell.cell.id) == 0)
@@ -232,28 +234,13 @@ Result<void> replace_records(const std::string& folder,
   return write_file(cells_path(folder), text);
 }
 
-Result<Records> read_records(const std::string& folder) {
-  Records records;
-  if (!fs::exists(cells_path(folder))) return records;
-  auto text = read_file(cells_path(folder));
-  if (!text) return text.error();
-  std::istringstream lines(*text);
-  RecordSet cells;
-  int number = 1;
-  for (std::string line; std::getline(lines, line); ++number) {
-    if (line.empty()) continue;
-    auto value = parse_json(line, "");
-    const auto valid = value ? validate_form(*value, "certificate-cell", line, "") : value.error();
-    if (!valid) {  // ":1:column: what" of the line
-      records.warnings.push_back(cells_path(folder) + ":" + std::to_string(number) +
-                                 valid.error().message.substr(2) + ": repeating its run");
-      continue;
-    }
-    cells.add(cell_from_value(*value));
-  }
-  records.cells = cells.take_all();
-  return records;
+Result<Records> read_records(const std::string& folder) { return read_record_lines(cells_path(folder)); }
+
+Result<void> append_begun(const std::string& folder, const CertificateCell& blank) {
+  return append_file_line(folder + kBegunFile, record_line(blank));
 }
+
+Result<Records> read_begun(const std::string& folder) { return read_record_lines(folder + kBegunFile); }
 
 Result<void> write_request(const std::string& folder, const CertifyRequest& request) {
   if (auto written = write_file(folder + "/profile.json", request.profile.text); !written) return written;

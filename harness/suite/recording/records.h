@@ -1,14 +1,12 @@
 // The records of a certificate's folder: cells.jsonl, its request, and the keys of its runs.
 #pragma once
 
-#include <list>
-#include <map>
 #include <string>
 #include <vector>
 
 #include "harness/console.h"
 #include "harness/suite/suite.h"
-#include "results/assessment/certificate.h"
+#include "results/assessment/ledger.h"
 #include "results/files/files.h"
 
 namespace assay {
@@ -40,23 +38,6 @@ void take_spec_as_run(const CertificateCell& record, const std::string& folder, 
 // Whether a run of the target has a violation that is neither known nor only a warning.
 bool shows_violation(const CertificateCell& record, const KnownFailures& known = {});
 
-// One record per test case, in the order in which their last attempts finished.
-class RecordSet {
- public:
-  RecordSet() = default;
-  RecordSet(const RecordSet&) = delete;
-  RecordSet& operator=(const RecordSet&) = delete;
-
-  // Makes the attempt the record of its test case. The previous record becomes an earlier attempt.
-  void add(CertificateCell attempt);
-  const CertificateCell* find(const std::string& id) const;
-  std::vector<CertificateCell> take_all();
-
- private:
-  std::list<CertificateCell> records_;
-  std::map<std::string, std::list<CertificateCell>::iterator> by_id_;
-};
-
 // Adds a blank record for each test case that has none and was not left out.
 void add_missing_records(const Suite& suite, std::vector<CertificateCell>& records,
                          const std::vector<std::string>& left_out = {});
@@ -72,6 +53,9 @@ struct Records {
   std::vector<std::string> warnings;  // "…/cells.jsonl:3:7: …"
 };
 Result<Records> read_records(const std::string& folder);
+// The blank records of the runs that were started, which say what a run without a record was for.
+Result<void> append_begun(const std::string& folder, const CertificateCell& blank);
+Result<Records> read_begun(const std::string& folder);
 
 Result<void> write_request(const std::string& folder, const CertifyRequest& request);
 Result<CertifyRequest> read_request(const std::string& folder);

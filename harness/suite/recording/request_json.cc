@@ -31,6 +31,7 @@ void request_fields(JsonFields& f, CertifyRequest& x) {
   f(kIfSet, "label", x.label);
   f(kIfSet, "cases", x.cases);
   f(kIfSet, "no_pack", x.no_pack);
+  f(kIfSet, "unpacked", x.unpacked);
   f(kIfSet, "no_trace", x.no_trace);
   f(kIfSet, "net", x.net);
   f(kIfSet, "hosts", x.hosts);

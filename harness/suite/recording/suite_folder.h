@@ -2,6 +2,7 @@
 //
 //   certify.json        the request (format "assay-certify", version 1)
 //   profile.json        a copy of the profile
+//   begun.jsonl         one line per test case that was started
 //   cells.jsonl         one line per run that has ended: a cell of the certificate
 //   runs/ specs/        the run folders, and the specs that they ran
 //   certificate.json certificate.html junit.xml summary.md

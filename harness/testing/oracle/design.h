@@ -165,9 +165,11 @@ struct Design {
 
   Copies copies = {};
   std::optional<Clients> clients;
+  // Conditional writes fail while any node is away. Only the workloads that have them can tell.
+  bool guards_need_all = false;
 
   Retries retries() const { return clients ? clients->retries : Retries::kNever; }
-  bool is_correct() const { return !flaw && retries() != Retries::kUnsafe; }
+  bool is_correct() const { return !flaw && !guards_need_all && retries() != Retries::kUnsafe; }
   int replicas() const { return shape == Shape::kOneNode ? 1 : kVoters + non_voters.count; }
   int nodes() const { return shards * replicas() + routers; }
   bool elects() const { return shape == Shape::kQuorum || shape == Shape::kLeaderOnly; }

@@ -107,6 +107,8 @@ void FlawedStore::report_host(sim::Machine& machine) {
 void FlawedStore::request(int node, const Op& op, const Reply& reply) {
   first_request_ = std::min(first_request_, loop_.now());
   if (is_starved()) return;
+  if (design_.guards_need_all && !op.expected.none() && !is_whole())
+    return reply(refusal(op, "unavailable"));
   if (active_since_ == kNever || !in_scope(node, op)) return store_.request(node, op, reply);
   if (has(kExit)) {
     // With the planned code it is no crash, but the node never serves again.

@@ -2,11 +2,14 @@
 
 #include <cstdlib>
 #include <deque>
+#include <filesystem>
 
 #include "checkers/base/formatting.h"
 #include "checkers/foreign/checking.h"
+#include "harness/plan/describe.h"
 #include "harness/run/live_run.h"
 #include "harness/suite/certify/certify.h"
+#include "harness/suite/certify/unrecorded_runs.h"
 #include "harness/suite/recording/records.h"
 #include "harness/suite/rounds.h"
 #include "results/testing/temp_folder.h"
@@ -15,6 +18,7 @@ namespace assay::oracle {
 namespace {
 
 constexpr const char* kNoFiles = "the model has no files";
+constexpr const char* kDied = "the suite has died";
 constexpr Nanos kRunTime = seconds(10);
 
 // Records and checks each run in this process, without reports.
@@ -38,19 +42,24 @@ class InlineExecutor final : public Executor {
             .record();
     if (recorded.failure) return *recorded.failure;
     if (recorded.interrupted && truth_.signal_at == kNever) return environment_error("interrupted");
-    RunAttempt& first = finished_.emplace_back(started);
-    for (const RunFolder& folder : folders) {
-      const auto checked = check_file(folder.history_path(), {}, {.jobs = 1});
-      if (!checked) return checked.error();
-      RunAttempt& attempt =
-          &folder == &folders.front() ? first : first.beside.emplace_back(started);
-      attempt.verdict = checked->verdict;
-      attempt.reason = checked->verdict.reason;
-      attempt.code = exit_code(status_of(checked->verdict.word()));
+    const bool dies = asked_.death && ++runs_ == asked_.death->run;
+    RunAttempt first = started;
+    for (size_t i = 0; i < folders.size(); ++i) {
+      const Plan& own = i == 0 ? *plan : plan->beside[i - 1];
+      auto verdict = judge(test_case, own, folders[i], dies ? asked_.death->history_percent : 100);
+      if (!verdict) return verdict.error();
+      RunAttempt& attempt = i == 0 ? first : first.beside.emplace_back(started);
+      attempt.verdict = *verdict;
+      attempt.reason = verdict->reason;
+      attempt.code = exit_code(status_of(verdict->word()));
+      if (asked_.death) attempt.run_folder = folders[i].path();
       if (recorded.interrupted && attempt.code != kExitInvalid) attempt.code = kExitInterrupted;
       if (asked_.runs != nullptr)
-        asked_.runs->push_back({checked->verdict, recorded.duration, recorded.interrupted});
+        asked_.runs->push_back(
+            {*verdict, recorded.duration, recorded.interrupted, test_case.id, own.spec});
     }
+    if (dies) return environment_error(kDied);
+    finished_.push_back(std::move(first));
     is_cut_short_ |= recorded.interrupted;
     return {};
   }
@@ -70,10 +79,31 @@ class InlineExecutor final : public Executor {
   Nanos now() const override { return now_; }
 
  private:
+  // Only a suite that will be resumed needs more files than the history.
+  Result<Verdict> judge(const TestCase& test_case, const Plan& plan, const RunFolder& folder,
+                        int percent) const {
+    const std::string path = folder.history_path();
+    if (percent < 100)
+      std::filesystem::resize_file(path, std::filesystem::file_size(path) * percent / 100);
+    auto checked = check_file(path, {}, {.jobs = 1});
+    if (!checked) return checked.error();
+    if (asked_.is_vacuous && asked_.is_vacuous(test_case))
+      checked->verdict.add({.name = "non-vacuity", .safety = Safety::kVacuous});
+    if (!asked_.death) return std::move(checked->verdict);
+    RunInfo info = describe(plan, folder, "", 0);
+    info.test_case = test_case.id;
+    auto written = folder.write_spec(spec_file(info));
+    if (written && percent == 100)
+      written = folder.write_verdict(checked->verdict, checked->history);
+    if (!written) return written.error();
+    return std::move(checked->verdict);
+  }
+
   const std::string folder_;
   const Asked& asked_;
   const Truth& truth_;
   Console& console_;
+  int runs_ = 0;
   bool is_cut_short_ = false;
   std::deque<RunAttempt> finished_;
   Nanos now_;
@@ -126,17 +156,22 @@ Result<Certificate> certify_model(const Design& design, uint64_t seed, Truth& tr
       .profile = *profile,
       .backend = BackendKind::kSim,
       .seed = seed,
-      .unavailable_faults = {{"disk-error", kNoFiles}, {"disk-delay", kNoFiles}}};
+      .unavailable_faults = {{"disk-error", kNoFiles}, {"disk-delay", kNoFiles}},
+      .no_pack = asked.no_pack};
   const TempFolder folder;
   const char* kept = std::getenv("ASSAY_ORACLE_OUT");
   Console console({.verbosity = kept != nullptr ? 1 : -1});
-  InlineExecutor executor(kept != nullptr ? kept : folder.path(), asked, truth, console);
-  auto rounds = run_rounds(request,
-                           {.folder = folder.path(),
-                            .jobs = 1,
-                            .known_failures = asked.known,
-                            .max_time = asked.max_time},
-                           executor, console);
+  InlineExecutor executor(kept != nullptr ? kept : folder / "runs", asked, truth, console);
+  const RoundsOptions options{.folder = folder.path(),
+                              .jobs = 1,
+                              .known_failures = asked.known,
+                              .max_time = asked.max_time};
+  auto rounds = run_rounds(request, options, executor, console);
+  if (!rounds && rounds.error().message == kDied) {
+    if (auto added = record_unrecorded(request, folder.path(), console); !added)
+      return added.error();
+    rounds = run_rounds(request, options, executor, console);
+  }
   if (!rounds) return rounds.error();
   add_missing_records(rounds->first_round, rounds->records, rounds->budget.left_out);
   return make_certificate(request, rounds->first_round, std::move(rounds->records), asked.known,
