@@ -87,6 +87,7 @@ class PacedRun {
   PacedOptions options;
   Gen load = gen::always({.f = f::write, .key = Symbol("k")});
   Nanos writes_fail_from = kNever;
+  Nanos mismatches_for;  // from then on
   Nanos failover = milliseconds(400);
   Nanos restart = milliseconds(50);
   std::function<Nanos(const Op&, Worker)> answer_time = [](const Op&, Worker) { return Nanos{}; };
@@ -119,6 +120,9 @@ class PacedRun {
     for (int other = 0; other < size() && op.time - led_at_ > failover; ++other)
       if (could_lead(other, op.time)) leader = other;
     if (could_lead(leader, op.time)) led_at_ = op.time;
+    if (op.f == f::write && op.time >= writes_fail_from &&
+        op.time - writes_fail_from < mismatches_for)
+      return complete(op, OpType::kFail, {.cls = Symbol("mismatch")});
     if (led_at_ != op.time || (op.f == f::write && op.time >= writes_fail_from) ||
         !linked(node, leader, op.time))
       return complete(op, OpType::kFail, {.cls = Symbol("unavailable")});
@@ -471,8 +475,9 @@ TEST(PacedSchedule, HoldsOneFaultUntilAnOutageEndsOrReachesTheLimit) {
 
 TEST(PacedSchedule, HoldsAFaultForFailingWritesOnlyWhileTheyAreOffered) {
   // Writes fail from the cut on, and are offered for `offered` more.
-  const auto held = [](Nanos offered) {
+  const auto held = [](Nanos offered, Nanos mismatches_for = {}) {
     PacedRun paced(3, {"partition"});
+    paced.mismatches_for = mismatches_for;
     Nanos cut = kNever, healed;
     paced.load = gen::map(
         [count = 0, offered, &cut](Op& op) mutable {
@@ -493,6 +498,7 @@ TEST(PacedSchedule, HoldsAFaultForFailingWritesOnlyWhileTheyAreOffered) {
     return to_seconds(healed - cut);
   };
   EXPECT_NEAR(held(seconds(3600)), 20, 0.5);
+  EXPECT_NEAR(held(seconds(3600), milliseconds(200)), 20, 0.5);
   EXPECT_LT(held(milliseconds(500)), 10);
 }
 
