@@ -66,16 +66,18 @@ std::vector<std::string> cases_left_out(const Certificate& certificate) {
 
 std::pair<size_t, size_t> cases_run_and_planned(const Certificate& certificate) {
   if (!certificate.planned) return {};
+  const auto has_run = [&](const std::string& id) {
+    const auto cell = std::ranges::find(certificate.cells, id, &CertificateCell::id);
+    return cell != certificate.cells.end() && cell->status() != Status::kNotRun;
+  };
   size_t ran = 0, all = 0;
   for (const PlannedCase& planned : *certificate.planned) {
-    const auto cell = std::ranges::find(certificate.cells, planned.id, &CertificateCell::id);
-    const size_t cases = std::max<size_t>(1, planned.members.size());
-    all += cases;
-    if (cell == certificate.cells.end() || cell->status() == Status::kNotRun) continue;
+    all += std::max<size_t>(1, planned.members.size());
+    if (planned.members.empty()) ran += has_run(planned.id);
     // A pack that decides nothing about its members has them run alone, if there is time.
-    ran += cases - std::ranges::count_if(planned.members, [&](const std::string& member) {
-             return std::ranges::count(certificate.budget.left_out, member) > 0;
-           });
+    for (const std::string& member : planned.members)
+      ran += has_run(member) ||
+             (has_run(planned.id) && std::ranges::count(certificate.budget.left_out, member) == 0);
   }
   return {ran, all};
 }

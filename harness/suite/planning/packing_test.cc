@@ -208,6 +208,7 @@ TEST_F(PackingTest, AWorkloadWithoutAVerdictRunsAloneOnceItsPackHasOne) {
       R"({"name": "a", "required": true}, {"name": "c", "required": true, "workload": "list-append"})");
   EXPECT_THAT(run(request, {}), testing::Contains("c"));
   EXPECT_THAT(certificate_.assessment.actual.reason, testing::Not(testing::HasSubstr("not run")));
+  EXPECT_EQ(cases_run_and_planned(certificate_), (std::pair<size_t, size_t>(2, 2)));
 }
 
 TEST_F(PackingTest, ACertificateCountsThePacksFaultsOnceAndEachOfItsTestCases) {
