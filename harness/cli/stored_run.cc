@@ -60,8 +60,9 @@ Result<StoredRun> first_failure_in(const fs::path& file, std::string_view wanted
     return input_error(
         fmt::format("--fingerprint: expected one of the certificate's ({}), found {:?}",
                     fmt::join(names, "; "), wanted));
-  return input_error(fmt::format("{}: expected a failure, found none: open its certificate.html, or name one of its runs",
-                                 file.parent_path().string()));
+  return input_error(fmt::format(
+      "{}: expected a failure, found none: open its certificate.html, or name one of its runs",
+      file.parent_path().string()));
 }
 
 Result<StoredRun> shrunk_run_in(const fs::path& folder) {

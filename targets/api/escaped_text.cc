@@ -61,7 +61,8 @@ size_t spelled_length(std::string_view text, std::string_view plain) {
 EscapedText::EscapedText(std::string plain) : plain_(std::move(plain)) {
   std::string word;
   for (const char c : plain_) {
-    word = is_never_escaped(c) ? word + c : "";
+    word += c;
+    if (!is_never_escaped(c)) word.clear();
     if (word.size() > word_.size()) word_ = word;
   }
 }

@@ -42,6 +42,7 @@ class DaemonGroup : public testing::Test {
         {"server", {script("server", server), "redis.conf"}},
         {{"sentinel", {script("sentinel", sentinel), "sentinel.conf"}}}, folder_ + "/lifeline");
     std::vector<char*> words;
+    words.reserve(argv.size() + 1);
     for (const std::string& word : argv) words.push_back(const_cast<char*>(word.c_str()));
     words.push_back(nullptr);
     group_ = ::fork();
