@@ -47,7 +47,8 @@ Result<void> check_listed_workloads(const Target& target) {
     };
     const auto stock = find_stock_workload(target, listed.name);
     if (!listed.command.empty()) {
-      if (stock || find_workload(listed.name) != nullptr || find_nemesis(listed.name) != nullptr ||
+      // It replaces the stock workload of its name, as a custom fault replaces a built-in one.
+      if (find_workload(listed.name) != nullptr || find_nemesis(listed.name) != nullptr ||
           listed.name == target.name())
         return wrong("a new name, found that of the store, a fault or a built-in workload");
     } else if (!stock) {
