@@ -22,6 +22,7 @@
 #include "harness/plan/swarm.h"
 #include "harness/plan/upgrade.h"
 #include "harness/plan/workload_choice.h"
+#include "targets/adapters/exec/running_cluster.h"
 #include "targets/api/api_features.h"
 #include "targets/api/guarded_transactions.h"
 
@@ -108,6 +109,8 @@ Result<void> plan_workload(Plan& plan) {
   options.group_size = plan.group_size;
   options.keys = spec.keys;
   if (plan.added_prefix().empty()) options.key_prefix = plan.key_prefix;
+  if (plan.workload_program() != nullptr && plan.target->existing_cluster() != nullptr)
+    options.key_prefix.insert(0, exec::fresh_prefix());
   if (spec.ops_per_key) options.ops_per_key_min = options.ops_per_key_max = *spec.ops_per_key;
   options.processes_per_key = std::max(options.processes_per_key, plan.group_size);
   for (const NodeInfo& node : plan.layout.nodes)

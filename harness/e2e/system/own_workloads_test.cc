@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <map>
 
 #include "harness/e2e/program.h"
 #include "targets/testing/testing_prerequisites.h"
@@ -79,8 +80,8 @@ serve(W))");
   EXPECT_THAT(
       expect_exit(0, {"verify", "--genuine", "c/latest"}),
       testing::ContainsRegex("2 of a workload program.*verified, but nothing was checked again"));
-  expect_exit(0, {"verify", "--program", "model.py", "c/latest", "--expect", "invalid", "--profile",
-                  "p.json"});
+  expect_exit(0, {"verify", "--program", "model.py", "--program", "/usr/bin/redis-server",
+                  "c/latest", "--expect", "invalid", "--profile", "p.json"});
   for (const char* demand : {"--backend=sim", "--profile=quick", "--program=p.json"})
     EXPECT_THAT(expect_exit(5, {"verify", "c/latest", "--expect=invalid", demand}),
                 testing::HasSubstr("NOT ACCEPTED"));
@@ -141,7 +142,7 @@ serve(W))");
                   "--nemesis-interval=1s", "--time-limit=9m"});
 }
 
-TEST_F(OwnWorkloads, AProgramBesideAnotherSeesTheKeysThatTheStoreSees) {
+TEST_F(OwnWorkloads, AProgramSeesTheKeysThatTheStoreSees) {
   write("client.py", R"(from assay_client import *
 class C(Session):
     def connect(self): pass
@@ -153,19 +154,30 @@ class W(Workload):
     def next_states(self, state, call):
         if call.returned(call.key): yield state
 serve(W))");
-  write("own.json",
-        R"({"name": "own", "nodes_max": 1, "ops": [], "claims": {"read": "linearizable"},
-    "start": ["redis-server", "--port", "{client_port}", "--protected-mode", "no"],
-    "client": {"command": ["python3", "{bin}/client.py"], "concurrent": true},
-    "workloads": {
-      "a": {"command": ["python3", "{bin}/model.py"], "ops": {"create": "changes", "name": "observes"}},
-      "b": {"command": ["python3", "{bin}/model.py"], "ops": {"create": "changes", "name": "observes"}}}})");
-  expect_exit(0, {"run", "--target=./own.json", "--workload=a", "--beside=b", "--rate=200",
-                  "--nemesis=none", "--time-limit=1s"});
-  std::string histories;
-  for (const auto& run : std::filesystem::directory_iterator(scratch_.path() + "/results/runs"))
-    histories += text_of_file(run.path() / "history.jsonl");
-  EXPECT_THAT(histories, testing::HasSubstr(R"("value":"w2-k)"));
+  Program listener({.argv = {"/usr/bin/env", "python3", "-c", R"(import socket
+server = socket.create_server(("127.0.0.1", 0))
+print(server.getsockname()[1], end="", flush=True)
+while True: server.accept())"}});
+  std::string port;
+  ASSERT_TRUE(listener.wait_for([&](const Ended& so_far) { return !(port = so_far.out).empty(); },
+                                std::chrono::seconds(60)));
+  const std::map<std::string, std::string> key_by_cluster = {
+      {R"("start": ["redis-server", "--port", "{client_port}"])", "w2-k"},
+      {R"("endpoints": "127.0.0.1:)" + port + '"', "assay/[0-9a-f]+/w2-k"}};
+  for (const auto& [cluster, key] : key_by_cluster) {
+    write("own.json", "{" + cluster + R"(,
+      "name": "own", "nodes_max": 1, "ops": [], "claims": {"read": "linearizable"},
+      "client": {"command": ["python3", "{bin}/client.py"], "concurrent": true},
+      "workloads": {
+        "a": {"command": ["python3", "{bin}/model.py"], "ops": {"create": "changes", "name": "observes"}},
+        "ttl": {"command": ["python3", "{bin}/model.py"], "ops": {"create": "changes", "name": "observes"}}}})");
+    expect_exit(0, {"run", "--target=./own.json", "--workload=a", "--beside=ttl", "--rate=200",
+                    "--nemesis=none", "--time-limit=1s"});
+    std::string histories;
+    for (const auto& run : std::filesystem::directory_iterator(scratch_.path() + "/results/runs"))
+      histories += text_of_file(run.path() / "history.jsonl");
+    EXPECT_THAT(histories, testing::ContainsRegex(R"("value":")" + key));
+  }
 }
 
 TEST_F(OwnWorkloads, AMistakeInTheDescriptionIsAnInputError) {

@@ -10,6 +10,8 @@
 namespace assay::exec {
 namespace {
 
+constexpr std::string_view kOwnKeys = "assay/";
+
 using RenameKey = std::function<Symbol(std::string_view)>;
 
 // Renames a key, or the keys in one column of an array of rows.
@@ -57,6 +59,8 @@ class KeyPrefixClient : public Client {
   void invoke(const Op& op, std::function<void(Op)> done) override {
     const auto add = [this](std::string_view key) { return Symbol(prefix_ + std::string(key)); };
     const bool is_own = declares_change(op.extra).has_value();
+    // A workload program has drawn its key with a fresh prefix.
+    if (is_own && op.key.text().starts_with(kOwnKeys)) return inner_->invoke(op, std::move(done));
     inner_->invoke(with_renamed_keys(op, is_own, add), [is_own, prefix = prefix_,
                                                         done = std::move(done)](Op completion) {
       done(with_renamed_keys(std::move(completion), is_own, [&prefix](std::string_view key) {
@@ -75,7 +79,7 @@ class KeyPrefixClient : public Client {
 
 std::string fresh_prefix() {
   std::random_device random;
-  return fmt::format("assay/{:08x}{:08x}/", random(), random());
+  return fmt::format("{}{:08x}{:08x}/", kOwnKeys, random(), random());
 }
 
 std::unique_ptr<Client> with_key_prefix(std::unique_ptr<Client> client, std::string prefix) {
