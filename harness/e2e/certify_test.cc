@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "checkers/history/rules.h"
 #include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"
 #include "targets/testing/testing_prerequisites.h"
@@ -109,7 +110,8 @@ TEST_F(CertifyTest, OfAnotherProgramItIsNotContinued) {
   const std::string folder = scratch_.path() + "/made";
   fs::create_directories(folder);
   std::ofstream(folder + "/certify.json")
-      << R"({"format":"assay-certify","version":1,"target":"memory","profile":"quick","contract":"strong","seed":3,"shard":1,"shards":6})";
+      << R"({"format":"assay-certify","version":1,"target":"memory","profile":"quick","contract":"strong","seed":3,"shard":1,"shards":6,"rules":)"
+      << kRules << "}";
   const std::string id = "register-none-3";
   std::ofstream(folder + "/cells.jsonl") << R"({"id":")" << id << R"(","key":"sha256:of another program","word":"valid"})" << "\n";
   const Ended resumed = run(assay({"certify", "--resume", folder}));

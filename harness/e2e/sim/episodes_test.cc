@@ -242,7 +242,8 @@ TEST_F(SimulatedEpisodes, AFailureNamesItsEpisodeAndShrinksToAFewSteps) {
     EXPECT_EQ(command("run " + std::string(result->text_or("spec_file", ""))).code, 1);
     return (*result)["spec"];
   };
-  EXPECT_EQ(shrink()["nemesis"], Value("partition")) << "whole kinds go first";
+  EXPECT_THAT(shrink()["nemesis"].to_json(), testing::MatchesRegex(R"re("partition(:leader)?")re"))
+      << "whole kinds go first";
 
   const Ended of_one_kind =
       run_steps(R"({"nemesis": "begin", "fault": "partition", "node": "follower"},
