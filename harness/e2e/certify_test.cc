@@ -9,7 +9,6 @@
 #include <filesystem>
 #include <fstream>
 
-#include "checkers/history/rules.h"
 #include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"
 #include "targets/testing/testing_prerequisites.h"
@@ -107,13 +106,10 @@ TEST_F(CertifyTest, KilledInTheMiddleItGoesOnWithWhatIsMissing) {
 }
 
 TEST_F(CertifyTest, OfAnotherProgramItIsNotContinued) {
-  const std::string folder = scratch_.path() + "/made";
-  fs::create_directories(folder);
-  std::ofstream(folder + "/certify.json")
-      << R"({"format":"assay-certify","version":1,"target":"memory","profile":"quick","contract":"strong","seed":3,"shard":1,"shards":6,"rules":)"
-      << kRules << "}";
-  const std::string id = "register-none-3";
-  std::ofstream(folder + "/cells.jsonl") << R"({"id":")" << id << R"(","key":"sha256:of another program","word":"valid"})" << "\n";
+  run(assay({"certify", "--target", "memory", "--profile", three_cases(), "--shard", "1/3", "--seed", "3", "--out", scratch_.path()}));
+  const std::string folder = certificate_in(scratch_.path()), key = R"("key":"sha256:)";
+  std::string records = text_of_file(folder + "/cells.jsonl");
+  std::ofstream(folder + "/cells.jsonl") << records.replace(records.find(key), key.size(), key + "of another program");
   const Ended resumed = run(assay({"certify", "--resume", folder}));
   EXPECT_EQ(resumed.code, 254) << resumed.err;
   EXPECT_THAT(resumed.err, HasSubstr("cannot be continued"));
