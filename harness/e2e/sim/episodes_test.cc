@@ -1,4 +1,5 @@
 // Generated and scripted episodes, from the command line.
+#include "checkers/base/formatting.h"
 #include "checkers/base/json_text.h"
 #include "checkers/history/episode_lines.h"
 #include "checkers/history/vocabulary.h"
