@@ -388,7 +388,7 @@ TEST(NodeFaults, TellTheAgentWhatTheirOptionsSay) {
       {"memory-limit", {{"limit", "3MiB"}}, {{"limit_bytes", "3145728"}}},
       {"clock", {{"jump", "-90s"}}, {{"jump_ms", "-90000"}, {"gain_permille", "0"}}},
       {"clock", {{"jump", "0s"}, {"drift", "50"}}, {{"jump_ms", "0"}, {"gain_permille", "50"}}},
-      {"power-loss", {}, {{"filesystem", "fuse"}, {"hang_ms", "50"}, {"names", "journal"}, {"overlap_ms", "0"}, {"seed", "1"}}},
+      {"power-loss", {}, {{"filesystem", "fuse"}, {"hang_ms", "50"}, {"names", "journal"}, {"overlap_ms", "0"}, {"seed", "1"}, {"spare", ""}}},
       {"disk-error", {{"nth", "3"}}, {{"call", "fsync"}, {"nth", "3"}}},
       {"disk-full", {{"room", "4096"}}, {{"room", "4096"}}},
   };

@@ -19,6 +19,11 @@ struct PowerLosses {
 
 PowerLosses power_losses(const History& history);
 
+// What the faults of one kind did to which files, with * for the numbers in their names. Nobody
+// knows that of a real file system, so there it is the worst for all files.
+std::vector<HarmedFiles> harmed_files(const History& history, std::string_view kind);
+inline constexpr std::string_view kAllFiles = "*";
+
 // Adds the summary to a checker's counts and facts, with times rounded down to milliseconds.
 void note_power_losses(const History& history, Verdict& checker);
 // Reads it from the verdict of the whole run.

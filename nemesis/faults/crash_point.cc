@@ -8,6 +8,7 @@
 #include "checkers/history/vocabulary.h"
 #include "nemesis/faults/crash_point_deck.h"
 #include "nemesis/faults/node_fault.h"
+#include "nemesis/faults/spared_files.h"
 #include "nemesis/registry.h"
 
 namespace assay {
@@ -188,6 +189,7 @@ FaultSettings read_crash_point_settings(SettingsReader& settings) {
                                 ? "an injected I/O error, such as \"once sync log following write\""
                                 : "a crash point, such as \"before sync log following write log\"");
   fails ? settings.number("calls", 1, 100) : settings.number("recovery_ms", 0, 60'000);
+  check_spared_files(settings);
   settings.number("listen_ms", 0, 1000);
   settings.number("wait_ms", 2 * to_ms(CrashPointDeck::kCoveredDelay), 60'000);
   settings.number("settle_ms", 0, 10'000);
@@ -215,8 +217,9 @@ NodeFaultKind crash_point_kind(std::string_view kind, FaultEffect effect,
                   {"settle_ms", "200", "recovery lasts this long after the node responds"},
                   listen_option()},
       .read = read_crash_point_settings};
-  if (effect == FaultEffect::kPowerLoss)
-    made.options.push_back({"seed", "1", "random seed that selects which unsynced data survives"});
+  if (effect != FaultEffect::kPowerLoss) return made;
+  made.options.push_back({"seed", "1", "random seed that selects which unsynced data survives"});
+  made.options.push_back(spare_option());
   return made;
 }
 

@@ -5,6 +5,7 @@
 #include "checkers/history/vocabulary.h"
 #include "nemesis/fault_site.h"
 #include "nemesis/faults/node_fault.h"
+#include "nemesis/faults/spared_files.h"
 #include "nemesis/registry.h"
 
 namespace assay {
@@ -80,11 +81,13 @@ NodeFaultKind power_loss() {
                   {"filesystem", "fuse",
                    "fuse (a model that explores rare outcomes), or a real ext4 or xfs on a loop device"},
                   {"hang_ms", "50", "syncs hang for this long before the power fails"},
-                  {"overlap_ms", "0", "the last syncs before that return this much later, while other threads can write"}};
+                  {"overlap_ms", "0", "the last syncs before that return this much later, while other threads can write"},
+                  spare_option()};
   kind.read = [](SettingsReader& settings) {
     settings.number("seed", 0, INT64_MAX, "a whole number");
     settings.number("hang_ms", 0, 500, "milliseconds from 0 to 500");
     settings.number("overlap_ms", 0, 100, "milliseconds from 0 to 100");
+    check_spared_files(settings);
     settings.one_of("names", {"journal", "posix"});
     settings.one_of("filesystem", {"fuse", "ext4", "xfs"});
     return settings.texts();

@@ -118,7 +118,7 @@ class CrashPointFault : public DiskFault {
     FaultSeen seen{.installed = true, .bit = true};
     if (cause_ == CrashCause::kPowerLoss) {
       disk_->used = true;
-      const auto lost = discard_unsynced(next_seed(settings_));
+      const auto lost = discard_unsynced(settings_);
       if (!lost) return lost.error();
       seen = *lost;
     }

@@ -104,7 +104,7 @@ void DiskFault::look_for_strays(const std::string& daemon) {
       if (disk_->outside.size() < kOutsideMax) disk_->outside.insert(path);
 }
 
-Result<FaultSeen> DiskFault::discard_unsynced(const std::string& seed) {
+Result<FaultSeen> DiskFault::discard_unsynced(const Settings& settings) {
   if (skipped()) return FaultSeen{.installed = true, .evidence = "nothing was dropped"};
   FaultSeen seen{.installed = true, .bit = true};
   DiskLoss& loss = seen.disk.emplace();
@@ -114,7 +114,7 @@ Result<FaultSeen> DiskFault::discard_unsynced(const std::string& seed) {
     if (const auto restored = disk_->real.restore_power(); !restored) return restored.error();
     seen.evidence = "power lost: the file system was shut down without a flush, and mounted again";
   } else {
-    const auto lost = ask("lose " + seed);
+    const auto lost = ask("lose " + next_seed(settings) + " " + setting(settings, "spare", ""));
     if (!lost) return lost.error();
     loss.modelled = true;
     if (const size_t list = lost->find(": "); list != std::string::npos)

@@ -61,7 +61,7 @@ class DiskFault : public NodeFault {
   void watch_for_strays();
   void look_for_strays(const std::string& daemon);
   // Once the daemon is dead. It has no effect on a store whose data is elsewhere.
-  Result<FaultSeen> discard_unsynced(const std::string& seed);
+  Result<FaultSeen> discard_unsynced(const Settings& settings);
 
   FaultContext context_;
   std::shared_ptr<NodeDisk> disk_;

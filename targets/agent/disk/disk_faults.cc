@@ -74,9 +74,9 @@ class PowerLoss : public DiskFault {
       return extinction.reached(context_.daemons.tree(daemon)) &&
              context_.daemons.leader(daemon) == 0;
     };
-    context_.loop.until(dead, kDeathTimeout, [this, leader, seed = next_seed(settings), done](bool all) {
+    context_.loop.until(dead, kDeathTimeout, [this, leader, settings, done](bool all) {
       if (!all) return done(FaultSeen{.evidence = "its processes could not be killed"});
-      Result<FaultSeen> seen = discard_unsynced(seed);
+      Result<FaultSeen> seen = discard_unsynced(settings);
       if (seen) lost_ = seen->bit = seen->bit && leader != 0;
       // The store must not be blamed for a file system that is still shut down.
       if (!seen && disk_->real.is_mounted()) context_.lost(kind(), seen.error().message);

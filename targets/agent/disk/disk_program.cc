@@ -174,7 +174,10 @@ class DiskCommands {
 
   std::string lose(std::istream& words) {
     uint64_t seed = 0;
-    const LostAtPowerOff lost = disk_.unsynced.lose(words >> seed ? std::optional(seed) : std::nullopt);
+    const auto given = words >> seed ? std::optional(seed) : std::nullopt;
+    std::string spared;
+    std::getline(words, spared);
+    const LostAtPowerOff lost = disk_.unsynced.lose(given, parse_spared_files(spared).value_or(std::vector<HarmedFiles>()));
     disk_.errors.lost_power();
     if (disk_.damage) disk_.damage->lost_power();
     disk_.sync_overlap = {};

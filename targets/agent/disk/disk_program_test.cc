@@ -158,11 +158,11 @@ class DiskProgram : public testing::Test {
     play("fsync-dir .");
   }
   // Over many seeds.
-  std::set<std::string> states_after(const std::string& script) {
+  std::set<std::string> states_after(const std::string& script, const std::string& spared = "") {
     std::set<std::string> states;
     for (int seed = 1; seed <= 60; ++seed) {
       play(script);
-      ask("lose " + std::to_string(seed));
+      ask("lose " + std::to_string(seed) + " " + spared);
       std::string state = content();
       std::replace(state.begin(), state.end(), '\0', '0');
       states.insert(state);
@@ -259,6 +259,17 @@ const Script kJournalScripts[] = {
     {"AMoveReplacesNothing", "create a 1;fsync a;create b 2;fsync b;move a b = EEXIST;move a c;fsync c", "b=2 c=1", "b=2 c=1"},
     {"AppendsSinceTheSyncGo", "create a one;fsync a;append a two;create b x;fsync b", "a=onetwo b=x", "a=one b=x"},
 };
+
+TEST_F(DiskProgram, SparesFilesOneOutcome) {
+  using testing::ElementsAre;
+  const std::string append = "create log1 one;fsync log1;append log1 two;append log1 six";
+  const std::set<std::string> all = states_after(append, "lost:other");
+  EXPECT_THAT(all, testing::Contains("log1=one000000"));
+  EXPECT_THAT(states_after(append, "zeros:log*"), ElementsAre("log1=one", "log1=onetwo", "log1=onetwosix"));
+  EXPECT_THAT(states_after(append, "torn:log*"), ElementsAre("log1=one"));
+  EXPECT_THAT(states_after(append, "lost:other lost:log*"), ElementsAre("log1=onetwosix"));
+  EXPECT_THAT(states_after("create tmp x;fsync tmp;rename tmp meta", "lost:meta"), ElementsAre("meta=x"));
+}
 
 TEST_F(DiskProgram, NamesTheFilesThatAPowerLossChanged) {
   play("mkdir d;create d/a one;create b x;fsync b;fsync d/a;append d/a more;rename b c");
@@ -516,6 +527,14 @@ TEST_F(DiskProgram, WhatAFailedSyncWasToWriteIsNotDurableByTheNextOne) {
   EXPECT_EQ(content(), "a=onetwo");
   ask("lose");
   EXPECT_EQ(content(), "a=one" + std::string(3, 0));
+}
+
+TEST_F(DiskProgram, AFileThatIsSparedZerosGetsNoneFromAFailedSync) {
+  play("create a one;fsync a;append a two");
+  ask("fail fsync 1");
+  play("fsync a = EIO;fsync a");
+  ask("lose 1 zeros:a");
+  EXPECT_EQ(content(), "a=onetwo");
 }
 
 TEST_F(DiskProgram, AFailedSyncIsReportedOnceToEachDescriptorThatWasOpen) {

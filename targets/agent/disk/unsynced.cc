@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <ftw.h>
 #include <stdio.h>
 #include <sys/stat.h>
@@ -39,10 +40,16 @@ int swap_names(const DirectoryEntry& one, const DirectoryEntry& other) {
 
 std::string describe_loss(const FileLoss& loss) {
   return " lost " + std::to_string(loss.bytes) + " bytes" +
-         (loss.zeros       ? " (its new size survived, with zeros in place of data)"
+         (loss.zeros       ? kZerosNote
           : loss.truncated ? " (its truncation survived)"
-          : loss.torn      ? " (torn write)"
+          : loss.torn      ? kTornNote
                            : "");
+}
+
+bool spares(const std::vector<HarmedFiles>& spared, const std::string& file, FileHarm harm) {
+  return std::ranges::any_of(spared, [&](const HarmedFiles& files) {
+    return files.harm == harm && ::fnmatch(files.pattern.c_str(), file.c_str(), 0) == 0;
+  });
 }
 
 }  // namespace
@@ -334,7 +341,26 @@ std::map<ino_t, FileRemains> Unsynced::remains() const {
   return all;
 }
 
-LostAtPowerOff Unsynced::lose(std::optional<uint64_t> seed) {
+// As if the kernel had written them back in time. What a failed sync has dropped would be a gap.
+void Unsynced::save(const std::vector<HarmedFiles>& spared) {
+  std::vector<ino_t> saved;
+  for (auto& [inode, file] : files_) {
+    const std::string name = label_of(file.fd());
+    const bool spares_gaps = spares(spared, name, FileHarm::kZeros) || spares(spared, name, FileHarm::kTorn);
+    if (!spares(spared, name, FileHarm::kLost) && !(spares_gaps && file.has_failed_blocks())) continue;
+    file.retry_failed();
+    saved.push_back(inode);
+  }
+  for (const ino_t inode : saved) file_synced(inode, SyncScope::kDataAndMetadata);
+  JournalPosition through = 0;
+  for (const Entry& entry : entries_)
+    if (spares(spared, entry.name.label(), FileHarm::kLost)) through = entry.position;
+  journal_end_ = std::max(journal_end_, through);
+  commit(through);
+}
+
+LostAtPowerOff Unsynced::lose(std::optional<uint64_t> seed, const std::vector<HarmedFiles>& spared) {
+  if (!spared.empty()) save(spared);
   Rng rng(seed.value_or(0));
   // A name is dangerous when it is undone, and a truncation when it survives.
   const auto ends = uncommitted();
@@ -354,12 +380,15 @@ LostAtPowerOff Unsynced::lose(std::optional<uint64_t> seed) {
   const auto undone = uncommitted();
   const JournalPosition first = first_lost();
   for (auto& [inode, file] : files_) {
-    const FileLoss loss = file.lose(seed ? &rng : nullptr, first);
+    const std::string name = label_of(file.fd());
+    const FileLoss loss =
+        file.lose(seed && !spares(spared, name, FileHarm::kTorn) ? &rng : nullptr, first,
+                  spares(spared, name, FileHarm::kZeros) ? Zeros::kAvoided : Zeros::kPossible);
     if (loss.newest > 0) journal_end_ = std::max(journal_end_, loss.newest - 1);
     lost.bytes += loss.bytes;
     lost.files += loss.bytes > 0;
     lost.torn += loss.torn;
-    if (const std::string name = label_of(file.fd()); loss.bytes > 0 && !name.empty())
+    if (loss.bytes > 0 && !name.empty())
       lost.changes.insert(loss.zeros ? lost.changes.begin() : lost.changes.end(),
                           name + describe_loss(loss));
   }

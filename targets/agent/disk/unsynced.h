@@ -22,6 +22,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/claims/disk_loss.h"
 #include "targets/agent/disk/backing_file.h"
 #include "targets/agent/disk/unsynced_file.h"
 
@@ -82,8 +83,8 @@ class Unsynced {
   void commit(JournalPosition through);
   std::map<ino_t, FileRemains> remains() const;
   // As if the power had gone: nobody has a file open. The seed draws what remains of what was not
-  // synced; without one, nothing does.
-  LostAtPowerOff lose(std::optional<uint64_t> seed);
+  // synced; without one, nothing does. The `spared` files get another of their possible states.
+  LostAtPowerOff lose(std::optional<uint64_t> seed, const std::vector<HarmedFiles>& spared = {});
 
  private:
   struct Entry {
@@ -104,6 +105,7 @@ class Unsynced {
   void file_synced(ino_t inode, SyncScope scope);
   JournalPosition first_lost() const;
   void write_back_if_full();
+  void save(const std::vector<HarmedFiles>& spared);
   void add(Entry entry);
   std::string new_grave();
   std::string bury(const std::string& path);

@@ -208,6 +208,11 @@ bool UnsyncedFile::is_durable() const {
   return blocks_.empty() && epochs_.size() == 1 && epochs_.front().sizes.size() == 1;
 }
 
+bool UnsyncedFile::has_failed_blocks() const {
+  return std::ranges::any_of(
+      blocks_, [](const auto& one) { return one.second.state == BlockState::kDropped; });
+}
+
 std::vector<JournalPosition> UnsyncedFile::steps() const {
   std::vector<JournalPosition> positions;
   for (size_t i = 1; i < epochs_.size(); ++i) positions.push_back(epochs_[i].began);
@@ -243,7 +248,7 @@ FileRemains UnsyncedFile::remains(JournalPosition lost) const {
   return remains;
 }
 
-FileLoss UnsyncedFile::lose(Rng* rng, JournalPosition lost) {
+FileLoss UnsyncedFile::lose(Rng* rng, JournalPosition lost, Zeros zeros) {
   const FileRemains possible = remains(lost);
   const off_t size = rng != nullptr ? draw_size(possible.sizes, *rng) : possible.sizes.front();
   FileLoss loss{.bytes = static_cast<uint64_t>(std::max<off_t>(stat_of_fd(fd()).st_size - size, 0)),
@@ -260,7 +265,7 @@ FileLoss UnsyncedFile::lose(Rng* rng, JournalPosition lost) {
     if (!only_oldest && block.size() >= length && !is_hole(block)) {
       block = draw_sectors(versions, length, *rng);
     } else if (!only_oldest) {
-      block = versions[rng->below(versions.size())];
+      block = zeros == Zeros::kAvoided ? versions.back() : versions[rng->below(versions.size())];
       only_oldest = block.size() < length && !leaves_gaps;
     }
     if (is_hole(versions.front()) && !is_hole(block))

@@ -46,6 +46,8 @@ struct FileRemains {
   std::map<off_t, std::vector<std::string>> versions;
 };
 
+enum class Zeros : uint8_t { kPossible, kAvoided };  // in place of appended data
+
 struct FileLoss {
   uint64_t bytes = 0;
   bool torn = false;           // a part of what was not synced survived
@@ -81,6 +83,7 @@ class UnsyncedFile {
 
   int fd() const { return fd_.get(); }
   bool is_durable() const;
+  bool has_failed_blocks() const;
   size_t blocks() const { return blocks_.size(); }
   int grow_older() { return ++age_; }  // returns the number of such calls since the last sync
   std::vector<JournalPosition> steps() const;  // that are not committed
@@ -88,7 +91,7 @@ class UnsyncedFile {
   // `lost` is the first position of the journal that does not survive.
   FileRemains remains(JournalPosition lost) const;
   // Turns the file into one of its remains; without `rng`, into the oldest.
-  FileLoss lose(Rng* rng, JournalPosition lost);
+  FileLoss lose(Rng* rng, JournalPosition lost, Zeros zeros = Zeros::kPossible);
 
  private:
   struct Version {
