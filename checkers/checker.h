@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/claims/disk_loss.h"
 #include "checkers/excuse.h"
 #include "checkers/history/fault_effect.h"
 #include "checkers/history/history.h"
@@ -78,6 +79,9 @@ struct FaultTally {
   Nanos first = kNever;  // when the first one was requested
   // The nodes that may have led through all of them; empty if one hit the leader.
   std::vector<std::string> spared = {};
+  std::vector<Nanos> starts = {};       // when each was requested
+  Nanos first_on_leader = kNever;       // or on any node, while no leader was known
+  std::vector<HarmedFiles> files = {};  // by power losses
 };
 
 struct Verdict {

@@ -7,10 +7,11 @@
 // claimed that they converge (`claims.converges`: the weak contract) they lack progress (blocked), as
 // copies may be late, though not for ever; else it is said, and not held against them. Where a write of unknown
 // outcome, or one of the final phase itself, may have come between two reads, they may differ: unknown.
-// A run with the final audit reads copies again until they agree, so there any difference that stays is blocked.
+// A run with the final audit reads copies again until they agree, so there any difference that stays is invalid.
 // That a node did not answer is availability's matter.
 #include <algorithm>
 #include <map>
+#include <unordered_set>
 
 #include "checkers/cluster/audit.h"
 #include "checkers/cluster/recovery_time.h"
@@ -38,6 +39,38 @@ std::string says(const Operation& op, const KeyEvent& read) {
   return (op.node().empty() ? "the store" : asked_node_text(op)) + " returned " +
          (read.value.is_null() ? "absent" : read.value.to_json()) +
          (read.value.is_null() || read.revision.none() ? "" : " at revision " + token_text(read.revision));
+}
+
+// Of two sets, what one has and the other lacks.
+Value::Array elements_only_in(const Value& one, const Value& other) {
+  if (!one.is_array() || !other.is_array()) return {};
+  const std::unordered_set<Value, ValueHasher> known(other.as_array().begin(), other.as_array().end());
+  Value::Array extra = one.as_array();
+  std::erase_if(extra, [&](const Value& element) { return known.contains(element); });
+  return extra;
+}
+
+// The witness begins with the write that one of the nodes lacks.
+Finding divergence(const History& history, const KeyTrack& track, KeyEvent a, KeyEvent b) {
+  constexpr size_t kElementsShown = 5;
+  Finding finding{.anomaly = "replica divergence",
+                  .headline = says(history[a.id], a) + ", " + says(history[b.id], b),
+                  .events = {a, b}};
+  if (elements_only_in(a.value, b.value).empty()) std::swap(a, b);
+  if (const Value::Array extra = elements_only_in(a.value, b.value); !extra.empty()) {
+    const Value::Array shown(extra.begin(), extra.begin() + std::min(extra.size(), kElementsShown));
+    finding.headline = fmt::format("{} returned {} that {} lacks: {}", asked_node_text(history[a.id]), counted(extra.size(), "element", "elements"),
+                                   asked_node_text(history[b.id]), Value::array(shown).to_json());
+    for (uint32_t id = 0; id < a.id; ++id)
+      if (const Operation op = history[id]; op.key() == track.key && op.f() != f::read && op.argument() == extra.front())
+        finding.events.push_back({.id = id, .call = op.invoke_position(), .did = Did::kWrite, .type = op.type(), .value = extra.front()});
+  }
+  const auto write = std::find_if(track.events.rbegin(), track.events.rend(), [&](const KeyEvent& event) {
+    return event.did == Did::kWrite && event.may_have_happened() && (event.value == a.value || event.value == b.value);
+  });
+  if (write != track.events.rend()) finding.events.push_back(*write);
+  finding.headline += ": the nodes did not converge";
+  return finding;
 }
 
 // On how many of the compared keys each node answered.
@@ -87,7 +120,8 @@ class Convergence : public Checker {
     const bool by_revision = !claimed::own_revisions(history.header().raw);
     const KeyEvents events(history);
     const FinalReads finals(history, events);
-    Findings findings(history, verdict);
+    Verdict lasting = verdict;  // if the differences outlast the recovery time
+    Findings findings(history, verdict), differences(history, lasting);
     int64_t compared = 0, late = 0, excused = 0;
     std::string first;
     Answers answers(history);
@@ -100,22 +134,23 @@ class Convergence : public Checker {
         return differ(reads[0], read, by_revision);
       });
       if (other == reads.end()) return;
-      const std::string headline = says(history[reads[0].id], reads[0]) + ", " +
-                                   says(history[other->id], *other) +
-                                   ": the nodes did not converge";
+      const Finding finding = divergence(history, track, reads[0], *other);
+      differences.add(track.key, finding);
       if (may_change_between(track, reads[0], *other)) {
         ++excused;
       } else if (latest) {
-        findings.add(track.key, {"replica divergence", headline, {reads[0], *other}, {}});
+        findings.add(track.key, finding);
       } else {
         ++late;
       }
-      if (first.empty()) first = std::string(track.key.text()) + ": " + headline;
+      if (first.empty()) first = std::string(track.key.text()) + ": " + finding.headline;
     });
     findings.conclude();
-    verdict.counts = {{"keys compared", compared}, {"nodes", static_cast<int64_t>(finals.nodes().size())}};
+    differences.conclude();
+    lasting.counts = verdict.counts = {{"keys compared", compared}, {"nodes", static_cast<int64_t>(finals.nodes().size())}};
     conclude(history, compared, late, excused, first, answers.gaps(compared, finals), verdict);
-    return verdict;
+    const bool has_waited = records_recovery_check(history.header());
+    return has_waited && verdict.progress == Progress::kBlocked ? lasting : verdict;
   }
 
  private:

@@ -6,6 +6,14 @@
 
 namespace assay {
 
+static bool has_end(const History& history) {
+  return std::ranges::count(phase_changes(history), "end", &PhaseChange::phase) > 0;
+}
+
+Nanos outages_stand_until(const History& history, bool lost_host) {
+  return lost_host || !has_end(history) ? harness_suspect_from(history) : Nanos{};
+}
+
 Nanos harness_suspect_from(const History& history) {
   // The heartbeat timeout (5 s), one heartbeat interval, and the time to end the run.
   constexpr Nanos kDetectionDelay = seconds(8);

@@ -69,8 +69,16 @@ struct Effect {
   int64_t ok_after_heal = 0;
 };
 
+bool may_hit_leader(const FaultInterval& fault, const History& history, const ClusterView& view) {
+  const Topology topology(history.header());
+  return std::ranges::any_of(fault.victims, [&](Symbol victim) {
+    const Symbol leader = view.leader_at(fault.asked, topology.group_of(victim));
+    return leader.empty() || leader == victim;
+  });
+}
+
 // The header's kinds and those of a script, by name.
-std::vector<FaultTally> tally_faults(const History& history) {
+std::vector<FaultTally> tally_faults(const History& history, const ClusterView& view) {
   std::map<std::string, FaultTally> by_kind;
   for (const std::string& kind : history.header().faults) by_kind[kind];
   for (const FaultInterval& fault : fault_intervals(history)) {
@@ -78,11 +86,14 @@ std::vector<FaultTally> tally_faults(const History& history) {
     tally.took_effect += fault.installed && fault.bit;
     tally.healed += fault.installed && fault.healed;
     tally.first = std::min(tally.first, fault.asked);
+    tally.starts.push_back(fault.asked);
+    if (may_hit_leader(fault, history, view)) tally.first_on_leader = std::min(tally.first_on_leader, fault.asked);
   }
   std::vector<FaultTally> tallies;
   for (auto& [kind, tally] : by_kind) {
     tally.kind = kind;
     tally.effect = traits_of(history.header(), kind).effect;
+    tally.files = harmed_files(history, kind);
     tallies.push_back(std::move(tally));
   }
   return tallies;
@@ -103,7 +114,7 @@ class Audit {
     audit_operations();
     audit_conflicts();
     std::set<std::string> kinds(header_.faults.begin(), header_.faults.end());
-    verdict_.faults = tally_faults(history_);
+    verdict_.faults = tally_faults(history_, timeline_.view);
     if (!is_foreign(header_)) note_spared_nodes();
     for (const FaultTally& tally : verdict_.faults)
       if (kinds.contains(tally.kind)) audit_faults(tally);

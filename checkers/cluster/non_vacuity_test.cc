@@ -247,7 +247,7 @@ TEST(NonVacuity, TalliesEveryKindOfFault) {
   const Verdict verdict = judge_vacuity(
       script, R"({"workload":"register","nodes":["n1","n2","n3"],"faults":["partition","kill"]})");
   const auto tally = [](const char* kind, FaultEffect effect, int took_effect, int healed, Nanos first) {
-    return testing::FieldsAre(kind, effect, took_effect, healed, first, testing::IsEmpty());
+    return testing::FieldsAre(kind, effect, took_effect, healed, first, testing::IsEmpty(), testing::_, testing::_, testing::IsEmpty());
   };
   EXPECT_THAT(verdict.faults,
               testing::ElementsAre(tally("freeze", FaultEffect::kPause, 1, 1, milliseconds(12'990)),

@@ -104,7 +104,12 @@ Verdict verdict_on_copy(const History& history, const CopyCheck& check) {
         report_unmet(history, cluster_timeline(history), {check.text, began, check.time},
                      audit_time_of(history.header()), verdict);
       }
-      break;
+      // Nodes that serve, and still differ after the recovery time, hold wrong data.
+      if (check.kind != CopyKind::kKeys || check.flaw != CopyFlaw::kStuck ||
+          verdict.progress != Progress::kBlocked)
+        break;
+      verdict = {.name = verdict.name, .reason = check.text};
+      [[fallthrough]];
     default:
       verdict.safety = Safety::kInvalid;
       verdict.witness = witness_of(check);

@@ -40,6 +40,16 @@ TEST(Convergence, SaysWhichNodesItDidNotCompare) {
             "the nodes that answered agree on 2 keys, but n3 answered on 1 of 2 keys");
 }
 
+TEST(Convergence, TheWitnessBeginsWithTheWriteThatANodeLacks) {
+  const auto witness = [](const std::string& script) {
+    return judged_by(convergence_checker(), script).worst()->witness.value_or(Witness{});
+  };
+  EXPECT_THAT(witness(kWrite + last("1", "n1") + last("null", "n3")).operations, testing::ElementsAre(0, 1, 2));
+  const Witness of_sets = witness("0 invoke add k 1\n0 ok add k 1\n0 invoke add k 2\n0 info add k 2\n" + last("[1]", "n1") + last("[1,2]", "n3"));
+  EXPECT_THAT(of_sets.operations, testing::ElementsAre(1, 2, 3));
+  EXPECT_THAT(of_sets.lines.at(0), HasSubstr("n3 returned 1 element that n1 lacks: [2]"));
+}
+
 TEST(Convergence, NodesThatDifferAreInvalidOrWhereReadsMayBeOldBlockedIfTheyClaimToConverge) {
   const std::string differ = kWrite + last("1", "n1") + last("null", "n3");
   const Verdict verdict = judged_by(convergence_checker(), differ);
