@@ -10,6 +10,7 @@
 #include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
+#include "harness/plan/store_set_up.h"
 #include "harness/print_report.h"
 #include "harness/render.h"
 #include "results/files/files.h"
@@ -89,7 +90,7 @@ Verdict undecided(std::string reason) {
 
 Verdict proven_despite_failure(const Judged& judged, const Recorded& recorded) {
   Verdict proven = undecided(judged.failure);
-  const Nanos lost_at = judged.checked && !recorded.lost_host.empty() ? harness_suspect_from(judged.checked->history) : Nanos{};
+  const Nanos lost_at = judged.checked ? outages_stand_until(judged.checked->history, !recorded.lost_host.empty()) : Nanos{};
   for (const Verdict& checked : judged.verdict.children) {
     if (is_proven_before(checked, lost_at)) proven.add(checked);
   }
@@ -131,6 +132,8 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
     if (!written) problems.push_back(written.error().message);
   };
   must(folder.write_verdict(verdict, history));
+  if (const std::string set_up = is_violation(status_of(verdict.word())) ? set_up_text(plan) : ""; !set_up.empty())
+    must(folder.write(kSetUpFile, set_up));
   collect_logs(folder, history, verdict, info);
   const Report report(history, verdict, info);
   if (!recorded.impatient) {

@@ -1,5 +1,6 @@
 #include "harness/render.h"
 
+#include "results/files/files.h"
 #include "results/report/html.h"
 #include "results/report/witness_context.h"
 
@@ -18,6 +19,7 @@ const std::vector<Form>& all_forms() {
 
 void collect_logs(const RunFolder& folder, const History& history, const Verdict& verdict,
                   RunInfo& info) {
+  if (const auto text = read_file(folder.file(kSetUpFile))) info.set_up = *text;
   report::read_crash_logs(folder.path(), history, info);
   report::read_witness_log(folder.path(), history, verdict, info);
   const auto [from, to] = report::log_window(history, verdict);

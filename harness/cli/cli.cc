@@ -448,7 +448,7 @@ class Cli {
         ->type_name("TIME")
         ->check(not_empty());
     sub->add_option("--control-time", certify_.control_time,
-                    "time for the runs that show what each new failure needs, or 0 (default 3m)")
+                    "time for diagnostic reruns on ext4 and untraced (default 3m); 0: no reruns at all")
         ->type_name("TIME")
         ->check(not_empty());
     suite_option(

@@ -62,10 +62,10 @@ const std::vector<GlossaryEntry>& glossary() {
        "kill during a migration. A run that misses its scenarios is VACUOUS.\n"
        "Next: `assay list scenarios`; `assay run --episodes all`.\n"},
       {"diagnostic-rerun",
-       {"control-run", "cause", "untraced", "unchanged"},
+       {"control-run", "cause", "trigger", "untraced", "unchanged"},
        "A diagnostic rerun repeats a failing test case with one change, to show what the failure\n"
-       "needs: without faults, on ext4, without the tracer, or at a fifth of the rate. If it\n"
-       "shows without faults, it needs none. --control-time limits these runs.\n"},
+       "needs: without a likely trigger, on ext4, or without the tracer. The rest of the suite\n"
+       "then leaves the trigger out, to find other bugs. --control-time 0 turns the reruns off.\n"},
       {"self-check",
        {"planted error", "deliberate error", "sensitivity", "injected anomalies", "illegal edits"},
        "The self-check shows that Assay would have noticed a bug: it puts errors into copies of\n"

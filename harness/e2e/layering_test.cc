@@ -377,7 +377,7 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"results/report/witness_context.h", {"stall"}},
       {"workloads/lock.cc", {"pause"}},                 // an option of the workload
       {"harness/plan/faults.cc", {"delay"}},            // an action on a message
-      {"results/assessment/obligations.cc", {"kill"}},  // what files call the effect of a crash
+      {"results/files/trigger.cc", {"kill"}},  // what files call the effect of a crash
   };
 }
 

@@ -6,6 +6,7 @@
 #include "checkers/words.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/executing/machine_load.h"
+#include "harness/suite/planning/detours.h"
 #include "harness/suite/planning/follow_ups.h"
 #include "harness/suite/planning/priorities.h"
 #include "harness/suite/planning/round_plan.h"
@@ -13,6 +14,7 @@
 #include "harness/suite/planning/unmatched_names.h"
 #include "harness/suite/recording/planting.h"
 #include "harness/suite/recording/records.h"
+#include "results/report/markup.h"
 
 namespace assay {
 namespace {
@@ -56,7 +58,7 @@ class RoundRunner {
       if (round == 0) begin(*suite);
       if (suite->cells.empty()) break;
       if (round == 0)
-        std::ranges::move(options_.earlier.repeats(request_, console_),
+        std::ranges::move(options_.earlier.repeats(request_, options_.known_failures, console_),
                           std::back_inserter(suite->cells));
       if (auto keyed = compute_keys(*suite); !keyed) return keyed.error();
       const auto end = run_round(*suite, round);
@@ -119,8 +121,14 @@ class RoundRunner {
                                    .parallel = static_cast<double>(jobs_.most),
                                    .slowdown = slowdown_,
                                    .cores = jobs_.by_load ? sizing_.usable_cores() : 0};
-    RoundPlan plan(suite, {time, round == 0, schedule, options_.earlier.test_cases()}, records_,
-                   options_.known_failures, sizing_);
+    RoundPlan plan(suite,
+                   {time, round == 0, schedule, options_.earlier.test_cases(), detours_.avoided()},
+                   records_, options_.known_failures, sizing_);
+    if (round == 0) {
+      const std::vector<SuiteCell> seeking = detours_.seeking_runs(suite, request_);
+      if (auto keyed = compute_keys({seeking}); !keyed) return keyed.error();
+      for (const SuiteCell& run : seeking) plan.add_required(run);
+    }
     for (const std::string& id : std::as_const(failed_before_)) {
       const auto& cells = plan.suite().cells;
       const auto cell =
@@ -165,16 +173,18 @@ class RoundRunner {
         plan.schedule().end_by(limit - std::min(time_to_explain(), budget_ / 4));
       if (kept && !must_stop()) kept = add_cases_beside_soak(plan);
       if (!kept) error_ = kept.error();
+      if (has_new_failure_ && executor_.now() >= time_of(round).deadline) plan.stop_making_up();
       plan.attempt_ended(attempt);
       if (round == 0 && early_.empty()) warn_of_overrun(plan);
       return error_ || must_stop() ? SuiteControl::kAbort : SuiteControl::kContinue;
     };
     options.lacks_evidence = [&, round](const RunAttempt& attempt) {
       const RunEvidence run = recorded(cells[attempt.test_case].cell.id)->full_evidence();
-      if (run.purpose.repeats_failure) return false;
+      if (run.purpose.repeats_failure || run.purpose.control_run) return false;
       if (run.control_for) return !run.is_detected();
       if (cells[attempt.test_case].is_pack()) return attempt.outcome() == RunOutcome::kUnknown;
-      return is_inconclusive(attempt) || run.completion == Status::kVacuous ||
+      const bool fell_short = is_inconclusive(attempt) || run.completion == Status::kVacuous;
+      return (fell_short && !run.lacks_what_it_left_out()) ||
              (round == 0 && is_last_chance(plan.suite(), cells[attempt.test_case], records_));
     };
     options.is_known = [&](const RunAttempt& attempt) {
@@ -258,8 +268,14 @@ class RoundRunner {
   }
 
   Result<void> add_follow_ups(size_t index, RoundPlan& plan) {
-    const std::vector<SuiteCell> runs = follow_ups_.after(plan.suite().cells[index]);
+    std::vector<SuiteCell> runs = follow_ups_.after(plan.suite().cells[index]);
     if (must_stop()) return {};
+    if (options_.steers) {
+      if (auto steered = steer_after(index, plan); !steered) return steered;
+      if (options_.control_time > Nanos{})
+        std::ranges::move(detours_.take_reruns(executor_.now() < time_of(0).deadline),
+                          std::back_inserter(runs));
+    }
     if (auto keyed = compute_keys({runs}); !keyed) return keyed;
     for (const SuiteCell& run : runs) {
       plan.add_required(run);
@@ -267,6 +283,23 @@ class RoundRunner {
       // From an earlier session.
       if (auto added = add_follow_ups(plan.suite().cells.size() - 1, plan); !added) return added;
     }
+    return {};
+  }
+
+  Result<void> steer_after(size_t index, RoundPlan& plan) {
+    const SuiteCell& cell = plan.suite().cells[index];
+    const Triggers before = detours_.avoided();
+    TestSpec ran = cell.cell.spec;
+    if (const CertificateCell* record = recorded(cell.cell.id); record && shows_violation(*record))
+      take_spec_as_run(*record, options_.folder, ran);
+    detours_.note_end(cell, ran);
+    if (const Triggers& now = detours_.avoided(); now != before && !now.empty())
+      console_.note(report::printable("to get past the failures, further runs leave out: " +
+                                      triggers_text(now)));
+    plan.avoid(detours_.avoided());
+    const std::vector<SuiteCell> spares = detours_.take_second_chances();
+    if (auto keyed = compute_keys({spares}); !keyed) return keyed;
+    for (const SuiteCell& spare : spares) plan.add_spare(spare);
     return {};
   }
 
@@ -282,7 +315,7 @@ class RoundRunner {
     const std::vector<SuiteCell> runs = follow_ups_.controls();
     if (runs.empty()) return;
     console_.note(fmt::format(
-        "diagnostic reruns, to show what the failures need, for up to {} (--control-time)",
+        "diagnostic reruns on ext4, for up to {} (--control-time)",
         format_duration(seconds(to_ms(limit - executor_.now() + milliseconds(500)) / 1000))));
     Schedule schedule({.deadline = limit, .parallel = static_cast<double>(jobs_.most)});
     for (size_t i = 0; i < runs.size(); ++i)
@@ -390,6 +423,7 @@ class RoundRunner {
     has_started_ |= !record.control_for && record.ok + record.fail + record.info > 0;
     has_new_failure_ |= shows_violation(record, options_.known_failures);
     steering_.learn(record);
+    if (options_.steers) detours_.learn(record);
     planting_.learn(record);
     records_.add(std::move(record));
   }
@@ -503,6 +537,7 @@ class RoundRunner {
   FollowUps follow_ups_{request_,        options_.known_failures, records_,
                         options_.folder, options_.tries_untraced, options_.control_time};
   Retention retention_{options_.folder, options_.storage.keep_valid_bytes};
+  Detours detours_{options_.known_failures};
   Steering steering_{options_.earlier};
   Planting planting_{options_.folder};
   bool violated_ = false;

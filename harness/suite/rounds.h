@@ -23,7 +23,8 @@ struct RoundsOptions {
   bool queued = false;  // runs wait for other machines, so the profile's target time means nothing
   NightState earlier = {};
   Nanos control_time = kNever;  // for all control runs
-  bool explains = false;        // whether some follow the last round, to show what failures need
+  bool explains = false;        // whether some follow the last round, on ext4
+  bool steers = false;          // around new failures; see detours.h
   bool tries_untraced = false;  // see tracer_trials.h
   // Unless empty, the one round has these in place of the profile's.
   std::vector<SuiteCell> only = {};  // NOLINT(readability-redundant-member-init): optional

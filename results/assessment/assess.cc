@@ -35,10 +35,17 @@ ItemStatus item_status_of(const GuaranteeResult& row) {
 
 Inventory with_statuses(Inventory inventory, RunList runs,
                         const std::vector<GuaranteeResult>& rows) {
-  ItemSet tested;
-  for (const RunEvidence& run : runs) tested.merge(run.tested_items());
+  ItemSet tested, left_out;
+  for (const RunEvidence& run : runs) {
+    tested.merge(run.tested_items());
+    left_out.insert(run.purpose.left_out.begin(), run.purpose.left_out.end());
+  }
   for (InventoryItem& one : inventory.items) {
     if (one.status == ItemStatus::kTested) one.status = ItemStatus::kNotReached;
+    if (one.status == ItemStatus::kNotReached && left_out.contains(one.id)) {
+      one.status = ItemStatus::kExcluded;
+      one.reason = kAvoidsFailure;
+    }
     if (one.status == ItemStatus::kNotReached && !tested.contains(one.id) &&
         tested.contains({one.id.kind, one.id.name + kTooLateSuffix}))
       one = {.id = one.id, .status = ItemStatus::kImpossible, .reason = kActionEndedFirst};
@@ -58,11 +65,15 @@ Inventory with_statuses(Inventory inventory, RunList runs,
 class Concluder {
  public:
   Concluder(const Obligations& obligations, RunList runs, const UntestableFaults& untestable,
-            const Inventory& inventory)
-      : runs_(runs), untestable_(untestable) {
+            const Inventory& inventory, Triggers known)
+      : runs_(runs), untestable_(untestable.with_left_out(runs)), known_(std::move(known)) {
+    for (const RunEvidence& run : runs)
+      if (!run.purpose.control_run && !run.purpose.repeats_failure)
+        add_new_triggers(run.purpose.avoided, avoided_);
     conclusion_.verdict = Status::kValid;
     for (const Obligation& obligation : obligations.guarantees)
-      conclusion_.guarantees.push_back(assess_guarantee(obligation, obligations, runs, untestable));
+      conclusion_.guarantees.push_back(
+          assess_guarantee(obligation, obligations, runs, untestable_));
     conclusion_.inventory = with_statuses(inventory, runs, conclusion_.guarantees);
   }
 
@@ -83,6 +94,7 @@ class Concluder {
     explain_vacuous_runs();
     worsen(kVacuous, "not exercised: ", guarantees_that_are(kVacuous));
     explain_gaps();
+    explain_avoided();
     if (conclusion_.verdict == kValid) explain_valid();
     add_caveats();
     add_reservations();
@@ -126,6 +138,8 @@ class Concluder {
     const bool incomplete = outcome == Status::kFailed || outcome == Status::kNotRun;
     if (run.control_for) return incomplete && !run.superseded ? outcome : Status::kValid;
     if (is_violation(outcome)) return outcome;
+    if (run.superseded && !run.findings.empty())
+      return Status::kBlocked;  // before its harness failed
     return run.superseded || (run.purpose.beyond_claims && !incomplete) ? Status::kValid : outcome;
   }
 
@@ -156,7 +170,9 @@ class Concluder {
     std::set<FaultEffect> faults;
     for (const GuaranteeResult& result : conclusion_.guarantees)
       for (const RequiredFaultResult& required : result.faults)
-        if (required.untestable && required.took_effect == 0) faults.insert(required.fault);
+        if (required.untestable && required.took_effect == 0 &&
+            untestable_.reasons.at(required.fault) != kAvoidsFailure)
+          faults.insert(required.fault);
     return {faults.begin(), faults.end()};
   }
 
@@ -176,6 +192,13 @@ class Concluder {
     if (worsen(Status::kVacuous, "not tested: ", untested) && !names.empty())
       conclusion_.reason +=
           fmt::format(" (--allow-untested {} accepts that)", fmt::join(names, ","));
+  }
+
+  void explain_avoided() {
+    std::vector<std::string> gaps;
+    for (const Trigger& trigger : avoided_)
+      if (std::ranges::count(known_, trigger) == 0) gaps.push_back(trigger.text());
+    worsen(Status::kVacuous, fmt::format("{}: ", kAvoidsFailure), gaps);
   }
 
   // A required fault, and what its obstacle rules out, count through the guarantees that need it.
@@ -238,6 +261,8 @@ class Concluder {
       if (one.reason == kActionEndedFirst) too_short.push_back(one.id.name);
     if (!too_short.empty())
       reason += fmt::format("; in {}, {}", some_of(too_short), kActionEndedFirst);
+    if (!avoided_.empty() && !reason.starts_with(kAvoidsFailure))
+      reason += "; to avoid failures, runs left out " + triggers_text(avoided_);
     reason += incident_caveats(runs_);
     conclusion_.caveats = reason.substr(before);
     reason += unchecked_caveat(runs_);
@@ -274,7 +299,9 @@ class Concluder {
   }
 
   const RunList runs_;
-  const UntestableFaults& untestable_;
+  const UntestableFaults untestable_;
+  const Triggers known_;
+  Triggers avoided_;
   Conclusion conclusion_;
 };
 
@@ -298,7 +325,8 @@ void add_excuses(const RunEvidence& run, std::vector<RunExcuse>& all) {
                     "a power loss under strict POSIX directory rules, which the store does not "
                     "claim to survive"},
                    warning->fingerprint});
-  if (run.superseded && !run.purpose.repeats_failure && causes.empty())
+  if (run.superseded && !run.purpose.repeats_failure && !run.lacks_what_it_left_out() &&
+      causes.empty())
     all.push_back(
         {run.name,
          run.run_folder,
@@ -340,6 +368,15 @@ bool can_explain_completion(const RunEvidence& run, const KnownFailures& known) 
 }
 
 }  // namespace
+
+UntestableFaults UntestableFaults::with_left_out(std::span<const RunEvidence> runs) const {
+  UntestableFaults more = *this;
+  for (const RunEvidence& run : runs)
+    for (const ItemId& id : run.purpose.left_out)
+      if (const auto fault = parse_required_fault(id.name); fault && id.kind == ItemKind::kFault)
+        more.reasons.emplace(*fault, kAvoidsFailure);
+  return more;
+}
 
 std::vector<std::string> Conclusion::reservations() const {
   std::vector<std::string> all = untested;
@@ -383,10 +420,10 @@ Assessment assess(const Obligations& obligations, std::span<const RunEvidence> r
                   const Inventory& inventory) {
   const std::vector<RunEvidence> counted_runs = all_without_excused(runs, {});
   Assessment assessment{
-      .actual = Concluder(obligations, counted_runs, untestable, inventory).conclude(),
-      .apart_from_known =
-          Concluder(obligations, all_without_excused(runs, known), untestable, inventory)
-              .conclude(),
+      .actual = Concluder(obligations, counted_runs, untestable, inventory, {}).conclude(),
+      .apart_from_known = Concluder(obligations, all_without_excused(runs, known), untestable,
+                                    inventory, known.triggers())
+                              .conclude(),
       .failures = summarize_failures(counted_runs, known),
       .new_failures = group_failures(counted_runs, known)};
   // A new failure's witness comes before that of a known one.

@@ -21,11 +21,16 @@
 
 namespace assay {
 
+// The reason for what runs have left out. It is one gap as a whole, which a known failure accepts.
+inline constexpr const char* kAvoidsFailure = "left out to avoid a failure";
+
 struct UntestableFaults {
   // Of the required faults that the machine or the deployment rules out.
   std::map<FaultEffect, std::string> reasons;
   // The faults, guarantees and declared items whose absence does not prevent a valid verdict.
   std::set<std::string> allowed;
+
+  UntestableFaults with_left_out(std::span<const RunEvidence> runs) const;
 };
 
 struct RequiredFaultResult {

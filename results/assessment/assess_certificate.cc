@@ -95,7 +95,9 @@ RunEvidence CertificateCell::full_evidence() const {
   full.superseded = evidence.purpose.repeats_failure &&
                     (evidence.completion != Status::kFailed || evidence.purpose.tracer_crashes ||
                      evidence.purpose.control_run);
-  full.superseded |= is_replaced;
+  // A rerun has one attempt, and owes nothing.
+  full.superseded |= is_replaced || evidence.lacks_what_it_left_out() ||
+                     (evidence.purpose.control_run && evidence.completion != Status::kValid);
   if (const auto& packed = evidence.purpose.packed; !packed.empty())
     full.pack = fmt::format("{} {}", *packed.begin(), seed);
   full.run_folder = run_folder;
@@ -160,7 +162,7 @@ RunCounts count_runs(const Certificate& certificate) {
   RunCounts counts;
   DistinctRuns decided, failed;
   for (const CertificateCell& cell : certificate.cells) {
-    if (cell.control_for || cell.evidence.purpose.control_run) continue;
+    if (cell.control_for || cell.evidence.purpose.is_diagnostic()) continue;
     const Status status = without_excused(cell.evidence, {}).outcome();
     if (cell.status() != Status::kValid && !is_violation(status)) continue;
     const RunEvidence run = cell.full_evidence();

@@ -146,6 +146,8 @@ RunEvidence evidence_of(const Verdict& run) {
     for (const Verdict& rule : checker.children)
       take_check(rule, checker.name + "/" + rule.name, evidence);
   }
+  if (evidence.findings.empty())
+    for (FaultTally& fault : evidence.faults) fault.starts.clear();  // they only rank suspects
   if (vacuous || evidence.completion == Status::kFailed)
     std::erase_if(evidence.checks, [](const auto& check) { return check.second.empty(); });
   return evidence;

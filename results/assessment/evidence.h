@@ -16,13 +16,18 @@
 #include "results/assessment/findings.h"
 #include "results/assessment/obligations.h"
 #include "results/assessment/status.h"
+#include "results/files/trigger.h"
 
 namespace assay {
 
-// What a control run changes about the failing test case that it repeats.
-enum class Control : uint8_t { kNoFaults, kAgain, kExt4, kUntraced, kLowRate };
-inline constexpr const char* kControlNames[] = {"no-faults", "again", "ext4", "untraced",
-                                                "low-rate"};
+// What a control run changes about the failing test case that it repeats. Only the certificates of
+// earlier releases have kNoFaults and kLowRate.
+enum class Control : uint8_t { kNoFaults, kAgain, kExt4, kUntraced, kLowRate, kWithout };
+inline constexpr const char* kControlNames[] = {"no-faults", "again",    "ext4",
+                                                "untraced",  "low-rate", "without"};
+
+// Of a failed test case that runs again, to reach its goals without the failure's trigger.
+inline constexpr const char* kSecondChanceSuffix = ".steered";
 
 struct ControlRun {
   Control control = Control::kAgain;
@@ -44,6 +49,14 @@ struct RunPurpose {
   std::set<std::string> packed = {};  // NOLINT(readability-redundant-member-init): explicit
   // The ids of those with this workload; see ledger.h.
   std::set<std::string> stands_for = {};  // NOLINT(readability-redundant-member-init): explicit
+  // The triggers that it leaves out, and what it therefore does not test.
+  Triggers avoided = {};  // NOLINT(readability-redundant-member-init): explicit
+  ItemSet left_out = {};  // NOLINT(readability-redundant-member-init): explicit
+  // The operations and presets that it could do without.
+  ItemSet optional = {};  // NOLINT(readability-redundant-member-init): explicit
+
+  // A rerun without a trigger also tests the store. The other control runs only explain.
+  bool is_diagnostic() const { return control_run && control_run->control != Control::kWithout; }
 };
 
 struct RunEvidence {
@@ -73,12 +86,18 @@ struct RunEvidence {
   std::string pack;                  // equal for the workloads of one run of a pack, or empty
 
   Status outcome() const;
+  std::string cluster() const { return pack.empty() ? name + " " + run_folder : pack; }
   // Those of `exercised` that count: none, unless the run was decided.
   ItemSet tested_items() const;
   int64_t took_effect(FaultEffect effect) const;
   // The findings that may depend on the disk model, without their consequences.
   std::vector<RunFinding> after_modelled_power_loss() const;
   bool precedes_all_faults(const RunFinding& finding) const;
+  // The rest of a test case may have no effect without the fault that it had to leave out. Such a
+  // run fails nothing, and is evidence for nothing.
+  bool lacks_what_it_left_out() const {
+    return completion == Status::kVacuous && !purpose.left_out.empty();
+  }
   // Whether it is a negative control that violated its own guarantee.
   bool is_detected() const;
   // Whether a finding is no more than a portability warning.

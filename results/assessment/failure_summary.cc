@@ -5,10 +5,40 @@
 #include <set>
 
 #include "checkers/base/formatting.h"
+#include "results/assessment/failures.h"
 #include "results/files/json_lists.h"
 #include "results/report/markup.h"
 
 namespace assay {
+namespace {
+
+// Only the run that seeks the trigger will meet it, and the bug may show there in many ways.
+std::optional<KnownFailure> entry_of_failure(const Failure& failure,
+                                             std::span<const RunEvidence> all,
+                                             const KnownFailures& known) {
+  std::vector<RunEvidence> runs;
+  for (const RunEvidence& run : all) {
+    if (run.findings.empty()) continue;
+    std::erase_if(runs.emplace_back(run).findings, [&](const RunFinding& finding) {
+      return std::ranges::count(failure.symptoms, symptom_of(finding)) == 0;
+    });
+  }
+  auto entry = proposed_entry(runs, known);
+  if (!entry || !failure.cause.proven) return entry;
+  entry->triggers = failure.cause.proven->triggers;
+  entry->faults.clear();
+  entry->secondary = {"*"};
+  const auto first = std::ranges::find_if(runs, [](const RunEvidence& run) {
+    return !run.findings.empty() && !run.control_for && !run.purpose.control_run &&
+           !run.purpose.repeats_failure;
+  });
+  if (first == runs.end()) return entry;
+  const std::string& id = first->name;
+  entry->seek = id.substr(0, std::min(id.find(".round"), id.find(kSecondChanceSuffix)));
+  return entry;
+}
+
+}  // namespace
 
 const char* failure_status_name(FailureStatus status) {
   constexpr const char* kStatusNames[] = {"new", "expired", "known", "no longer seen"};
@@ -35,7 +65,7 @@ FailureSummary summarize_failures(std::span<const RunEvidence> runs, const Known
       if (name != finding.fingerprint &&
           std::ranges::count(group.covered, finding.fingerprint) == 0)
         group.covered.push_back(finding.fingerprint);
-      if (of_run.insert(&group).second && (group.runs.empty() || !run.purpose.control_run))
+      if (of_run.insert(&group).second && (group.runs.empty() || !run.purpose.is_diagnostic()))
         group.runs.push_back({run.name, run.run_folder, finding.witness});
     }
   }
@@ -45,9 +75,14 @@ FailureSummary summarize_failures(std::span<const RunEvidence> runs, const Known
   FailureSummary summary;
   for (auto& [name, group] : seen) summary.push_back(std::move(group));
   std::ranges::stable_sort(summary, {}, &FailureGroup::status);
-  const size_t new_ones = std::ranges::count(summary, FailureStatus::kNew, &FailureGroup::status);
-  if (const auto entry = proposed_entry(runs, known); entry && new_ones > 0)
-    summary[new_ones - 1].proposal = entry_text(*entry);
+  for (const Failure& failure : group_failures(runs, known)) {
+    const auto entry = entry_of_failure(failure, runs, known);
+    if (!entry) continue;
+    const auto group = std::ranges::find(
+        summary, entry->fingerprint, [](const FailureGroup& one) { return one.entry.fingerprint; });
+    if (group != summary.end())
+      group->proposal += (group->proposal.empty() ? "" : ", ") + entry_text(*entry);
+  }
   return summary;
 }
 

@@ -24,7 +24,7 @@ struct FailureGroup {
   KnownFailure entry;  // of a new failure, only the fingerprint
   std::vector<FailedRun> runs;
   std::vector<std::string> covered;  // the finer fingerprints that a coarse entry matched
-  std::string proposal;              // in the last new group: an entry for all of them
+  std::string proposal;              // entries for the new failures that it names
 };
 
 using FailureSummary = std::vector<FailureGroup>;  // in the order of FailureStatus

@@ -10,17 +10,6 @@ namespace assay {
 namespace grouping {
 namespace {
 
-// The workloads of a pack have shared one.
-std::string cluster_of(const RunEvidence& run) {
-  return run.pack.empty() ? run.name + " " + run.run_folder : run.pack;
-}
-
-struct Occurrence {
-  const RunEvidence* run;
-  const RunFinding* finding;
-
-  bool is_before_faults() const { return run->precedes_all_faults(*finding); }
-};
 using Occurrences = std::vector<Occurrence>;
 using Group = std::map<Symptom, Occurrences>;
 
@@ -45,17 +34,17 @@ bool explains(const Group& group, const Symptom& symptom, const Occurrences& see
     if (!can_explain(cause.harm, symptom.harm)) continue;
     for (const Occurrence& one : occurrences) {
       checks.insert(one.finding->check);
-      with_cause.insert(cluster_of(*one.run));
+      with_cause.insert(one.run->cluster());
       needs_fault &= !one.is_before_faults();
     }
   }
   if (needs_fault && std::ranges::any_of(seen, &Occurrence::is_before_faults)) return false;
   for (const RunEvidence& run : runs)
     if (std::ranges::any_of(checks, [&](const auto& check) { return run.checks.contains(check); }))
-      looked.insert(cluster_of(run));
+      looked.insert(run.cluster());
   std::set<std::string> together, alone;
   for (const Occurrence& one : seen) {
-    const std::string cluster = cluster_of(*one.run);
+    const std::string cluster = one.run->cluster();
     if (with_cause.contains(cluster))
       together.insert(cluster);
     else if (looked.contains(cluster))
@@ -65,19 +54,21 @@ bool explains(const Group& group, const Symptom& symptom, const Occurrences& see
          alone.size() <= (symptom.harm == Harm::kNodesDiffer ? 0 : together.size());
 }
 
-Failure failure_of(const Group& group) {
+Failure failure_of(const Group& group, std::span<const RunEvidence> runs) {
   // The simplest account: no fault, no other violation that explains it, and a wrong value.
   const Occurrence example = std::ranges::min(group.begin()->second, {}, [](const Occurrence& one) {
-    return std::tuple(one.run->purpose.control_run.has_value(), !one.is_before_faults(),
+    return std::tuple(one.run->purpose.is_diagnostic(), !one.is_before_faults(),
                       one.finding->consequence, !kind_of_finding(*one.finding).is_of_content);
   });
   Failure failure{.example = *example.finding, .needs_no_fault = example.is_before_faults()};
   std::set<std::string> clusters;
+  Occurrences seen;
   const auto add = [&](const Occurrence& one) {
-    if ((failure.runs.empty() || !one.run->purpose.control_run) &&
-        clusters.insert(cluster_of(*one.run)).second)
+    seen.push_back(one);
+    if ((failure.runs.empty() || !one.run->purpose.is_diagnostic()) &&
+        clusters.insert(one.run->cluster()).second)
       failure.runs.push_back(
-          {one.run->name, one.run->run_folder, one.finding->witness, cluster_of(*one.run)});
+          {one.run->name, one.run->run_folder, one.finding->witness, one.run->cluster()});
     if (std::ranges::count(failure.fingerprints, one.finding->fingerprint) == 0)
       failure.fingerprints.push_back(one.finding->fingerprint);
     failure.violates.insert(one.finding->violates.begin(), one.finding->violates.end());
@@ -87,6 +78,7 @@ Failure failure_of(const Group& group) {
     failure.symptoms.push_back(symptom);
     std::ranges::for_each(occurrences, add);
   }
+  failure.cause = cause_of(seen, runs);
   return failure;
 }
 
@@ -108,7 +100,8 @@ std::vector<Failure> group_failures(std::span<const RunEvidence> runs, const Kno
     (cause == groups.end() ? groups.emplace_back() : *cause).insert(one);
   }
   std::vector<Failure> failures(groups.size());
-  std::ranges::transform(groups, failures.begin(), grouping::failure_of);
+  std::ranges::transform(groups, failures.begin(),
+                         [&](const Group& group) { return grouping::failure_of(group, runs); });
   return failures;
 }
 

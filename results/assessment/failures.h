@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "results/assessment/cause.h"
 #include "results/assessment/evidence.h"
 #include "results/assessment/failure_summary.h"
 #include "results/assessment/symptom.h"
@@ -20,6 +21,7 @@ struct Failure {
   std::vector<std::string> fingerprints;  // the example's first
   GuaranteeSet violates;
   bool needs_no_fault = false;  // the example came before the first fault of its run
+  Cause cause;
 };
 
 // Without negative controls and known failures. Wrong answers come first.

@@ -1,6 +1,7 @@
 #include "results/assessment/findings.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "checkers/anomalies.h"
@@ -131,6 +132,7 @@ std::vector<RunFinding> findings_of(const Verdict& run) {
   std::ranges::stable_sort(all, {}, &Sighting::kind);
 
   std::vector<RunFinding> findings;
+  std::map<ptrdiff_t, std::set<std::string>> keys;  // by finding
   for (auto one = all.begin(); one != all.end(); ++one) {
     RunFinding& finding = one->finding;
     const auto cause = std::find_if(
@@ -139,16 +141,16 @@ std::vector<RunFinding> findings_of(const Verdict& run) {
       finding.consequence = true;
       finding.fingerprint = cause->finding.fingerprint;
     }
-    const auto same = std::ranges::find_if(findings, [&](const RunFinding& other) {
+    auto same = std::ranges::find_if(findings, [&](const RunFinding& other) {
       return other.fingerprint == finding.fingerprint && other.consequence == finding.consequence &&
              other.check == finding.check && other.violates == finding.violates &&
              other.status == finding.status && other.in_list == finding.in_list;
     });
-    if (same == findings.end()) {
-      findings.push_back(finding);
-    } else {
-      same->time = std::min(same->time, finding.time);
-    }
+    if (same == findings.end()) same = findings.insert(same, finding);
+    same->time = std::min(same->time, finding.time);
+    std::set<std::string>& its_keys = keys[same - findings.begin()];
+    its_keys.insert(one->anomaly.keys.begin(), one->anomaly.keys.end());
+    same->keys = std::ssize(its_keys);
   }
   return findings;
 }

@@ -23,6 +23,7 @@ struct RunFinding {
   Nanos time = kNever;   // by which it had shown
   std::string variant;   // of its anomaly; only a consequence stores the part that it names
   bool in_list = false;  // as in Anomaly
+  int64_t keys = 0;      // on which this kind showed, as far as the check names them
 
   bool is_crash() const { return violates.contains(Guarantee::kNoCrashes); }
 };

@@ -204,13 +204,19 @@ class GuaranteeAssessor {
     bool accepted = result_.status == Status::kValid;
     for (const RequiredFaultResult& required : result_.faults) {
       const std::string name(required_fault_name(required.fault));
-      if (required.took_effect > 0) {
-        if (!spared_[required.fault].empty()) off_target.push_back(name);
+      if (required.took_effect > 0 && spared_[required.fault].empty()) continue;
+      if (required.untestable) {
+        const bool is_avoided = untestable_.reasons.at(required.fault) == kAvoidsFailure;
+        left_out.push_back(
+            fmt::format("{} ({})", name, is_avoided ? kAvoidsFailure : "not possible here"));
+        accepted &= is_avoided || is_allowed(name);
+      } else if (required.took_effect > 0) {
+        off_target.push_back(name);
       } else if (planned_faults_.contains(required.fault)) {
         without_effect.push_back(name);
       } else {
-        left_out.push_back(name + (required.untestable ? " (not possible here)" : ""));
-        accepted &= required.untestable && is_allowed(name);
+        left_out.push_back(name);
+        accepted = false;
       }
     }
     if (!without_effect.empty())

@@ -283,10 +283,6 @@ bool is_precondition(std::string_view check, Guarantee guarantee) {
   return guarantee == Guarantee::kCommitBeforeAck && check == "readable";
 }
 
-std::string_view required_fault_name(FaultEffect fault) {
-  return fault == FaultEffect::kCrash ? "kill" : to_string(fault);
-}
-
 std::optional<FaultEffect> parse_required_fault(std::string_view name) {
   for (const FaultEffect fault : kRequiredFaults)
     if (required_fault_name(fault) == name) return fault;

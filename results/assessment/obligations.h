@@ -10,6 +10,7 @@
 #include "checkers/base/value.h"
 #include "checkers/history/fault_effect.h"
 #include "results/assessment/guarantee.h"
+#include "results/files/trigger.h"
 
 namespace assay {
 
@@ -52,7 +53,6 @@ bool is_precondition(std::string_view check, Guarantee guarantee);
 // The faults that a guarantee can require, and their names in certificates and --allow-untested.
 inline constexpr FaultEffect kRequiredFaults[] = {FaultEffect::kPartition, FaultEffect::kPause,
                                                   FaultEffect::kCrash, FaultEffect::kPowerLoss};
-std::string_view required_fault_name(FaultEffect fault);
 std::optional<FaultEffect> parse_required_fault(std::string_view name);
 std::string_view property_under(FaultEffect fault);  // "crash recovery"
 

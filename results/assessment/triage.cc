@@ -6,6 +6,8 @@
 #include <cctype>
 #include <map>
 
+#include "results/assessment/exposure.h"
+
 namespace assay {
 namespace {
 
@@ -37,7 +39,10 @@ bool is_within_limits(const KnownFailure& entry, const RunFinding& finding,
           (!packed.empty() && std::ranges::all_of(packed, is_named))) &&
          (entry.faults.empty() ||
           std::ranges::find_first_of(entry.faults, faults_before(finding, run)) !=
-              entry.faults.end());
+              entry.faults.end()) &&
+         (entry.triggers.empty() ||
+          meets_any(exposures_before(run, finding.time), entry.triggers)) &&
+         (entry.max_keys == 0 || finding.keys <= entry.max_keys);
 }
 
 bool lists(const KnownFailure& entry, const RunFinding& finding, const RunEvidence& run) {
@@ -138,6 +143,13 @@ bool is_known(const RunFinding& finding, const RunEvidence& run, const KnownFail
   return entry != nullptr && !entry->expired;
 }
 
+bool lists_fingerprint(const KnownFailures& known, const std::string& fingerprint) {
+  return std::ranges::any_of(known.entries, [&](const KnownFailure& entry) {
+    return !entry.expired &&
+           (entry.fingerprint == fingerprint || matches_any(entry.symptoms, fingerprint));
+  });
+}
+
 std::optional<KnownFailure> proposed_entry(std::span<const RunEvidence> runs,
                                            const KnownFailures& known) {
   using RunSet = std::set<const RunEvidence*>;
@@ -148,7 +160,7 @@ std::optional<KnownFailure> proposed_entry(std::span<const RunEvidence> runs,
     for (const RunFinding& finding : run.findings) {
       if (run.control_for || entry_for(finding, run, known) != nullptr) continue;
       RunSet& its_runs = seen_in[finding.fingerprint];
-      if (!run.purpose.control_run) its_runs.insert(&run);
+      if (!run.purpose.is_diagnostic()) its_runs.insert(&run);
       std::set<std::string> before = faults_before(finding, run);
       needs_fault &= !before.empty();
       faults.merge(before);
@@ -159,7 +171,7 @@ std::optional<KnownFailure> proposed_entry(std::span<const RunEvidence> runs,
   std::vector<std::pair<std::string, RunSet>> symptoms(seen_in.begin(), seen_in.end());
   std::ranges::stable_sort(symptoms, std::greater(),
                            [](const auto& symptom) { return symptom.second.size(); });
-  KnownFailure entry{.fingerprint = symptoms.front().first, .reason = "not triaged"};
+  KnownFailure entry{.fingerprint = symptoms.front().first, .reason = kNotTriaged};
   RunSet with_primary;
   for (const auto& [name, its_runs] : symptoms) {
     const bool is_secondary =

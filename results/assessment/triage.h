@@ -25,6 +25,9 @@ const KnownFailure* entry_for(const RunFinding& finding, const RunEvidence& run,
                               const KnownFailures& known);
 bool is_known(const RunFinding& finding, const RunEvidence& run, const KnownFailures& known);
 
+// Whether an entry that has not expired names it, whatever its limits.
+bool lists_fingerprint(const KnownFailures& known, const std::string& fingerprint);
+
 // One entry for all findings that no entry lists, as if one bug had caused them.
 std::optional<KnownFailure> proposed_entry(std::span<const RunEvidence> runs,
                                            const KnownFailures& known);

@@ -1,6 +1,7 @@
 #include "results/files/known_failures.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <optional>
 #include <set>
@@ -51,6 +52,23 @@ void drop_panic_prefix(std::string& name) {
     name.replace(0, std::size("crash: panic:"), "crash: ");
 }
 
+// What the schema cannot say: nullptr, or what was expected.
+const char* flaw_in(const Trigger& trigger, const Value& given) {
+  const auto is_given = [&](const char* member) { return !given[member].is_null(); };
+  if (std::ranges::count_if(std::array{"fault", "action", "operation", "preset"}, is_given) != 1 ||
+      trigger.item.name.empty())
+    return R"(in each exactly one of "fault", "action", "operation" and "preset")";
+  if (is_given("victim") && !trigger.is_fault()) return R"("victim" only with a fault or action)";
+  if (!is_given("files") && !is_given("outcome")) return nullptr;
+  const FaultEffect loss = FaultEffect::kPowerLoss;
+  if (!trigger.item.name.starts_with(standard_fault(loss).name) || trigger.on_leader)
+    return R"("files" only with a power loss on any node)";
+  const auto spared = parse_spared_files("lost:" + trigger.files);
+  return spared && spared->front().pattern == trigger.files
+             ? nullptr
+             : R"("files" to be a pattern in ASCII, with * for a space)";
+}
+
 }  // namespace
 
 std::string entry_text(const KnownFailure& entry) {
@@ -64,6 +82,9 @@ std::string entry_text(const KnownFailure& entry) {
   add("secondary", list_to_value(entry.secondary));
   add("cases", list_to_value(entry.cases));
   add("faults", list_to_value(entry.faults));
+  add("triggers", PlainForm().write(entry.triggers));
+  add("seek", entry.seek);
+  if (entry.max_keys > 0) add("max_keys", entry.max_keys);
   add("reason", entry.reason);
   add("expires", entry.expires);
   return fmt::format("{{{}}}", fmt::join(members, ", "));
@@ -72,6 +93,13 @@ std::string entry_text(const KnownFailure& entry) {
 const KnownFailure* KnownFailures::find(const std::string& fingerprint) const {
   const auto entry = std::ranges::find(entries, fingerprint, &KnownFailure::fingerprint);
   return entry == entries.end() ? nullptr : &*entry;
+}
+
+Triggers KnownFailures::triggers() const {
+  Triggers all;
+  for (const KnownFailure& entry : entries)
+    if (!entry.expired) add_new_triggers(entry.triggers, all);
+  return all;
 }
 
 Result<KnownFailures> parse_known_failures(const std::string& text, const std::string& file,
@@ -90,7 +118,13 @@ Result<KnownFailures> parse_known_failures(const std::string& text, const std::s
     };
     KnownFailure entry{.fingerprint = std::string(item.text_or("fingerprint", "")),
                        .reason = std::string(item.text_or("reason", "")),
-                       .expires = std::string(item.text_or("expires", ""))};
+                       .expires = std::string(item.text_or("expires", "")),
+                       .seek = std::string(item.text_or("seek", "")),
+                       .max_keys = item.int_or("max_keys", 0)};
+    for (const Value& given : items_in(item["triggers"]))
+      if (const char* wanted =
+              flaw_in(entry.triggers.emplace_back(read_json_as<Trigger>(given)), given))
+        return refuse("triggers", wanted);
     for (const auto& [name, list] : {std::pair{"symptoms", &entry.symptoms},
                                      {"secondary", &entry.secondary},
                                      {"cases", &entry.cases},

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "checkers/base/error.h"
+#include "results/files/trigger.h"
 
 namespace assay {
 
@@ -26,7 +27,13 @@ struct KnownFailure {
   // Limits, unless empty: test cases, and kinds of fault of which one must come before the finding.
   std::vector<std::string> cases, faults;
   std::vector<FinerForm> finer_forms;
+  // A suite leaves them out, and a finding is known only after one of them.
+  Triggers triggers;
+  std::string seek;      // the test case that tries them anyway; empty: the first that has one
+  int64_t max_keys = 0;  // a finding on more keys is not known; 0: no limit
 };
+
+inline constexpr const char* kNotTriaged = "not triaged";  // the reason in a proposed entry
 
 // As in the file, on one line.
 std::string entry_text(const KnownFailure& entry);
@@ -36,6 +43,7 @@ struct KnownFailures {
   std::string file = {};  // NOLINT(readability-redundant-member-init): as the user named it
 
   const KnownFailure* find(const std::string& fingerprint) const;  // nullptr: not listed
+  Triggers triggers() const;                                       // of the entries that apply
 };
 
 // Errors carry file:line:column.

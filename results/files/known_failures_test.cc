@@ -16,12 +16,20 @@ TEST(KnownFailuresFile, AnEntryAppliesThroughItsLastDay) {
 }
 
 TEST(KnownFailuresFile, BadInputIsRefusedWithItsPlace) {
-  for (const char* text :
-       {"{}", R"([{"fingerprint": "a"}])", R"([{"fingerprint": "", "reason": "r"}])",
-        R"([{"fingerprint": "a", "reason": "r", "until": "2027-01-01"}])",
-        R"([{"fingerprint": "a", "reason": "r", "expires": "2027-02-30"}])",
-        R"([{"fingerprint": "a", "reason": "r", "expires": ""}])",
-        R"([{"fingerprint": "a", "reason": "r"}, {"fingerprint": "a", "reason": "s"}])"}) {
+  for (
+      const char* text :
+      {"{}", R"([{"fingerprint": "a"}])", R"([{"fingerprint": "", "reason": "r"}])",
+       R"([{"fingerprint": "a", "reason": "r", "until": "2027-01-01"}])",
+       R"([{"fingerprint": "a", "reason": "r", "expires": "2027-02-30"}])",
+       R"([{"fingerprint": "a", "reason": "r", "expires": ""}])",
+       R"([{"symptoms": ["a"], "reason": "r", "triggers": [{}]}])",
+       R"([{"symptoms": ["a"], "reason": "r", "triggers": [{"fault": "kill", "preset": "b"}]}])",
+       R"([{"symptoms": ["a"], "reason": "r", "triggers": [{"fault": "kill", "files": "b"}]}])",
+       R"([{"symptoms": ["a"], "reason": "r", "triggers": [{"fault": "kill", "victim": "n1"}]}])",
+       R"([{"symptoms": ["a"], "reason": "r", "triggers": [{"fault": "power-loss", "files": "a b"}]}])",
+       R"([{"symptoms": ["a"], "reason": "r", "triggers": [{"fault": "power-loss", "outcome": "torn"}]}])",
+       R"([{"symptoms": ["a"], "reason": "r", "max_keys": 0}])",
+       R"([{"fingerprint": "a", "reason": "r"}, {"fingerprint": "a", "reason": "s"}])"}) {
     const auto known = parse_known_failures(text, "f", 0);
     ASSERT_FALSE(known.ok()) << text;
     EXPECT_THAT(known.error().message, ::testing::StartsWith("f:1:"));

@@ -24,6 +24,9 @@ struct Binary {
   std::string hash;  // "sha256:…"; shown shortened
 };
 
+// In the folder of a failed run: the store's version, and the command line of each node.
+inline constexpr const char* kSetUpFile = "set-up.txt";
+
 struct RunInfo {
   Value spec;           // the spec as used, without "run"; null for a foreign history
   std::string command;  // as typed
@@ -47,6 +50,7 @@ struct RunInfo {
   std::optional<Nanos> decide_time;  // the part of check_time that found the model's verdict
   std::vector<std::pair<std::string, Nanos>> timings;  // further steps, in order: "start", "load"
 
+  std::string set_up;               // the text of kSetUpFile
   std::vector<NodeLog> crash_logs;  // after a crash: one per log file, with lines if its node crashed
   std::string link_base;            // the run folder as links name it; empty: the report lies in it
   std::vector<NodeLog> logs;  // around the witness (node_log.h: logs_around)

@@ -82,10 +82,9 @@ Rows failure_facts(const Certificate& certificate, const Failure& failure, size_
   for (size_t i = 0; i < std::min(failure.runs.size(), max); ++i)
     runs += Line(i == 0 ? "" : ", ") + run_link(failure.runs[i].name, failure.runs[i].run_folder);
   if (failure.runs.size() > max) runs += fmt::format(" and {} more", failure.runs.size() - max);
-  // Control runs follow fingerprints, and that of a consequence is another finding's.
-  const RunFinding& example = failure.example;
-  return {{Line("Cause"),
-           Line(example.consequence ? "" : controls_sentence(certificate, example.fingerprint))},
+  const int64_t keys = failure.example.keys;
+  return {{Line("Cause"), Line(cause_sentence(certificate, failure))},
+          {Line("Extent"), Line(keys > 1 ? counted(keys, "key", "keys") + " in that run" : "")},
           {Line("Also"), Line(first_of(others, max))},
           {Line("Breaks"), Line(first_of(broken, max + 1))},
           {Line("Seen in"), runs},
@@ -107,7 +106,7 @@ void add_failures(const Certificate& certificate, Document& page) {
       const bool is_brief = forms == kShort && i > 0;
       Rows rows = is_brief ? Rows() : story.facts;
       // The witness and the timeline have told the rest of a crash.
-      if (forms == kShort && failure.example.is_crash() && story.facts.size() > 1)
+      if (forms == kShort && failure.example.is_crash() && !story.facts.empty())
         rows.assign(story.facts.begin() + 1, story.facts.end());
       for (Row& row : rows) row[0] = capitalised(row[0].text());
       const Rows facts = failure_facts(certificate, failure, max);

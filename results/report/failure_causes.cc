@@ -52,7 +52,7 @@ std::string controls_sentence(const Certificate& certificate, const std::string&
         shows_before_any_fault(run, fingerprint))
       faultless = &run;
     const auto& purpose = run.evidence.purpose.control_run;
-    if (!purpose || run.status() == Status::kNotRun) continue;
+    if (!run.evidence.purpose.is_diagnostic() || run.status() == Status::kNotRun) continue;
     const auto original = std::ranges::find(certificate.cells, purpose->of, &CertificateCell::id);
     if (original == certificate.cells.end() || !has_finding(*original, fingerprint)) continue;
     ControlCount& count = counts[purpose->control];
@@ -62,15 +62,29 @@ std::string controls_sentence(const Certificate& certificate, const std::string&
   }
   std::vector<std::string> parts, clauses;
   parts.reserve(counts.size());
-  // A few runs that missed it do not outweigh one that showed it.
+  // One run that missed it says nothing, and a few do not outweigh one that showed it.
   for (const auto& [control, count] : counts)
-    if (faultless == nullptr || control != Control::kNoFaults || count.same > 0)
+    if (count.same > 0 ||
+        (count.runs > 1 && (faultless == nullptr || control != Control::kNoFaults)))
       parts.push_back(control_text(control, count));
   if (faultless != nullptr)
     clauses.push_back(fmt::format("it needs no fault (see {}{})", faultless->id,
                                   had_faults(*faultless) ? ", before its first fault" : ""));
   if (!parts.empty()) clauses.push_back("it showed again in " + listed(parts));
   return fmt::to_string(fmt::join(clauses, "; "));
+}
+
+std::string cause_sentence(const Certificate& certificate, const Failure& failure) {
+  // Control runs follow fingerprints, and that of a consequence is another finding's.
+  const RunFinding& example = failure.example;
+  std::string controls =
+      example.consequence ? "" : controls_sentence(certificate, example.fingerprint);
+  const auto& proven = failure.cause.proven;
+  if (!proven) return controls;
+  return fmt::format("{}: it showed in {} of {} with that, and in none of {} without{}{}",
+                     triggers_text(proven->triggers), failure.cause.failed,
+                     counted(proven->met, "run", "runs"), proven->not_met,
+                     controls.empty() ? "" : "; ", controls);
 }
 
 }  // namespace assay::report

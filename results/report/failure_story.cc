@@ -42,7 +42,14 @@ Anomaly extent_of(const Report& report, Harm harm) {
 // The last fault in force meanwhile, or else the last one on the nodes involved. A write is lost
 // long before a read shows it, so there the first crash counts. `others` were in force meanwhile
 // too.
-const FaultInterval* telling_fault(const Report& report, const Symptom& symptom, int64_t& others) {
+const FaultInterval* telling_fault(const Report& report, const Failure& failure, int64_t& others) {
+  const Symptom& symptom = failure.symptoms.front();
+  const Triggers proven = failure.cause.proven.value_or(Hypothesis{}).triggers;
+  const auto is_cleared = [&](const FaultInterval& fault) {
+    return !proven.empty() && std::ranges::none_of(proven, [&](const Trigger& trigger) {
+      return !trigger.is_fault() || names_fault(trigger, fault.kind, fault.effect);
+    });
+  };
   const Anomaly extent = extent_of(report, symptom.harm);
   const auto is_involved = [&](Symbol node) {
     return extent.nodes.empty() || std::ranges::count(extent.nodes, node.text()) > 0;
@@ -57,6 +64,7 @@ const FaultInterval* telling_fault(const Report& report, const Symptom& symptom,
   for (const FaultInterval& fault : report.digest.intervals) {
     if (!fault.installed || extent.end == kNever || fault.asked > extent.end) continue;
     if (fault.kind == symptom.part) continue;  // the title names that action already
+    if (is_cleared(fault)) continue;
     if (fault.healed_at >= extent.begin && symptom.harm != Harm::kCrash)
       meanwhile.push_back(&fault);
     else if (std::ranges::any_of(affected_nodes(fault), is_involved) &&
@@ -65,7 +73,9 @@ const FaultInterval* telling_fault(const Report& report, const Symptom& symptom,
   }
   if (meanwhile.empty()) return symptom.harm == Harm::kRestore ? nullptr : earlier;
   others = std::ssize(meanwhile) - 1;
-  if (symptom.harm != Harm::kLostWrite && symptom.harm != Harm::kList) return meanwhile.back();
+  if (symptom.harm != Harm::kLostWrite && symptom.harm != Harm::kList &&
+      (symptom.harm != Harm::kNodesDiffer || report.witness_operations.empty()))
+    return meanwhile.back();
   const auto crash = std::ranges::find_if(meanwhile, [](const FaultInterval* fault) {
     return fault->effect == FaultEffect::kPowerLoss || fault->effect == FaultEffect::kCrash;
   });
@@ -160,7 +170,7 @@ FailureStory story_of(const Report& report, const Failure& failure) {
   std::multimap<Nanos, std::string> events;
   if (int64_t others = 0; failure.needs_no_fault) {
     story.after = ", without any fault";
-  } else if (const FaultInterval* fault = story::telling_fault(report, symptom, others)) {
+  } else if (const FaultInterval* fault = story::telling_fault(report, failure, others)) {
     const std::string clause = fault_clause(report.history.header(), *fault);
     story.after = " after " + clause;
     if (others > 0) story.after += ", among " + counted(others + 1, "fault", "faults");
@@ -182,6 +192,11 @@ FailureStory story_of(const Report& report, const Failure& failure) {
   };
   if (symptom.harm == Harm::kCrash && !report.crashes.empty()) {
     story.facts = crash_rows(report);
+    const auto is_in_witness = [&](const Row& row) {
+      return story.witness.ends_with(row.back().text());
+    };
+    if (std::any_of(story.facts.begin() + 1, story.facts.end(), is_in_witness))
+      story.facts.resize(1);
   } else if (symptom.harm == Harm::kRestore) {
     for (const CopyCheck& check : copy_checks(report.history))
       for (const auto& [time, text] : check.steps)

@@ -7,6 +7,7 @@
 #include "checkers/cluster/resource_growth.h"
 #include "checkers/history/api_call.h"
 #include "checkers/base/formatting.h"
+#include "results/report/bug_report.h"
 #include "results/report/crash_point_rows.h"
 #include "results/report/file_words.h"
 #include "results/report/html_sections.h"
@@ -203,6 +204,7 @@ Document run_document(const Report& run) {
   put_witness(report, body.in(report::kMarkdown), kOperationsInMarkdown);
   put_outage(report, body.in(report::kEverywhere), 30);
   body.append(report::crashes_document(report.crashes, report.info));
+  if (!led.failures().empty()) body.append(report::bug_report(report));
   Rows rows;
   for (const auto& [name, text] : report.scope) rows.push_back({Line(report::display_label(name)), Line(bounded(text))});
   rows.push_back({Line("guarantees"), Line(report::clauses_line(report))});

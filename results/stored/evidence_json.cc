@@ -23,6 +23,13 @@ void fields(JsonFields& f, Anomaly& x) {
   f(kIfSet, "in_list", x.in_list, "it rests on the answer to a list");
 }
 
+static void fields(JsonFields& f, HarmedFiles& x) {
+  using enum FieldPresence;
+  f(kSparse, "files", x.pattern);
+  f(kSparse, "outcome", x.harm, "", named_form<FileHarm>(kFileHarmNames));
+  f(kSparse, "first", x.first);
+}
+
 void fields(JsonFields& f, FaultTally& x) {
   using enum FieldPresence;
   f(kSparse, "kind", x.kind);
@@ -31,6 +38,9 @@ void fields(JsonFields& f, FaultTally& x) {
   f(kRequired, "healed", x.healed);
   f(kSparse, "first", x.first, "when the first one was requested, in ns");
   f(kSparse, "spared", x.spared, "the nodes that may have led through all of them");
+  f(kSparse, "starts", x.starts, "when each was requested, in ns");
+  f(kSparse, "first_on_leader", x.first_on_leader);
+  f(kSparse, "harmed", x.files, "what power losses did to which files");
 }
 
 void fields(JsonFields& f, Excuse& x) {
@@ -52,6 +62,7 @@ static void fields(JsonFields& f, RunFinding& x) {
   f(kSparse, "check", x.check);
   f(kSparse, "witness", x.witness);
   f(kSparse, "time", x.time);
+  f(kIfSet, "keys", x.keys, "on how many it showed");
   f(kIfSet, "in_list", x.in_list);
   f.through(
       kSparse, "part", [&] { return x.consequence ? symptom_of(x).part : ""; },
@@ -102,6 +113,9 @@ static void fields(JsonFields& f, RunPurpose& x) {
       [&](std::string of) {
         if (x.control_run) x.control_run->of = std::move(of);
       });
+  f(kSparse, "avoided", x.avoided, "the triggers of failures that it left out");
+  f(kSparse, "left_out", x.left_out, "what it did not test for that reason");
+  f(kSparse, "optional", x.optional, "the operations and presets that it could do without");
   f(kSparse, "packed", x.packed, "the test cases of a pack");
   f(kSparse, "stands_for", x.stands_for, "those with this workload");
   f.through(

@@ -227,11 +227,23 @@ constexpr std::string_view kKnownFailures = R"json({
     "properties": {
       "symptoms": {"$ref": "#/$defs/texts"}, "secondary": {"$ref": "#/$defs/texts"},
       "cases": {"$ref": "#/$defs/texts"}, "faults": {"$ref": "#/$defs/texts"},
+      "triggers": {"type": "array", "items": {"$ref": "#/$defs/trigger"}, "minItems": 1},
+      "seek": {"type": "string"}, "max_keys": {"type": "integer", "minimum": 1},
       "fingerprint": {"type": "string"}, "reason": {"type": "string"}, "expires": {"type": "string"}
     },
     "additionalProperties": false
   },
-  "$defs": {"texts": {"type": "array", "items": {"type": "string"}, "minItems": 1}}
+  "$defs": {"texts": {"type": "array", "items": {"type": "string"}, "minItems": 1},
+    "trigger": {
+      "type": "object",
+      "properties": {
+        "fault": {"type": "string"}, "action": {"type": "string"},
+        "operation": {"type": "string"}, "preset": {"type": "string"},
+        "victim": {"enum": ["any", "leader"]},
+        "files": {"type": "string"}, "outcome": {"enum": ["zeros", "torn", "lost"]}
+      },
+      "additionalProperties": false
+    }}
 }
 )json";
 

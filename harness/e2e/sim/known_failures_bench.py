@@ -27,7 +27,7 @@ def night(bug: str, seed: int, entry: str = "") -> tuple[int, set[str], str]:
         print(bug, done.stderr, end="", file=sys.stderr)
         return done.returncode, set(), ""
     new = [group for group in json.loads(done.stdout)["failures"] if group["status"] == "new"]
-    proposal = "".join(group["proposed_entry"] for group in new)
+    proposal = ",".join(group["proposed_entry"] for group in new if group["proposed_entry"])
     return done.returncode, {group["fingerprint"] for group in new}, proposal
 
 

@@ -89,11 +89,10 @@ void update_state(const std::string& file, const std::string& folder, Certificat
   if (const auto written = update_night_state(file, add, console); !written) console.error("warning: " + written.error().message);
 }
 
-// `assay shrink` explains a simulation exactly, and a flawed design's failures need no explanation.
-bool needs_controls(const CertifyRequest& request) {
+// Its failures need no explanation, and each of them is meant to show.
+bool is_flawed_design(const CertifyRequest& request) {
   const TargetInfo* info = find_target(request.target);
-  return request.backend != BackendKind::kSim &&
-         (info == nullptr || (info->expected.invalid.empty() && info->expected.blocked.empty()));
+  return info != nullptr && !(info->expected.invalid.empty() && info->expected.blocked.empty());
 }
 
 std::vector<CertificateCell> with_attempts(std::vector<CertificateCell> records,
@@ -117,7 +116,8 @@ Result<RoundsResult> run_with_or_without_tracing(CertifyRequest& request,
                        .queued = options.slurm.has_value(),
                        .earlier = read_night_state(options.state, console),
                        .control_time = options.control_time,
-                       .explains = needs_controls(request),
+                       .explains = request.backend != BackendKind::kSim && !is_flawed_design(request),
+                       .steers = !is_flawed_design(request),
                        .tries_untraced = true};
   if (auto earlier = record_unrecorded(request, folder, console); !earlier) return earlier.error();
   for (;; rounds.tries_untraced = false) {

@@ -82,7 +82,7 @@ Result<RecheckedRun> recheck_run(const std::string& folder, const CertificateCel
                                     needs_workload_program(checked->history.header().raw)};
   // Of a run whose harness failed, only the proven violations were recorded.
   const bool harness_failed = harness_suspect_from(checked->history) != kNever;
-  const Nanos lost_at = record.lost_host.empty() ? Nanos{} : harness_suspect_from(checked->history);
+  const Nanos lost_at = outages_stand_until(checked->history, !record.lost_host.empty());
   if (harness_failed || !record.lost_host.empty())
     std::erase_if(run.verdict.children,
                   [=](const Verdict& part) { return !is_proven_before(part, lost_at); });

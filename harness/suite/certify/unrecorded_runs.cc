@@ -1,5 +1,6 @@
 #include "harness/suite/certify/unrecorded_runs.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <set>
 
@@ -23,7 +24,8 @@ std::set<std::string> unjudged_runs(const std::string& folder,
     if (!entry.is_symlink()) paths.insert("runs/" + entry.path().filename().string());
   for (const CertificateCell& record : records)
     for (const CertificateCell* attempt : record.attempts())
-      if (attempt->status() != Status::kFailed) paths.erase(attempt->run_folder);
+      if (attempt->status() != Status::kFailed || !attempt->evidence.findings.empty())
+        paths.erase(attempt->run_folder);
   return paths;
 }
 
@@ -78,7 +80,8 @@ std::vector<UnrecordedRun> unrecorded_violations(const std::string& folder,
     record.run_folder = path;
     record.history_hash = hash ? *hash : "";
     auto run = recheck_run(folder, record, models);
-    if (!run || !run->history || !is_violation(status_of(run->verdict.word()))) continue;
+    const auto violates = [](const Verdict& part) { return is_violation(status_of(part.word())); };
+    if (!run || !run->history || std::ranges::none_of(run->verdict.children, violates)) continue;
     if (preempted.contains(files->name()) && !stands_despite_preemption(run->verdict)) continue;
     take_verdict(run->verdict, obligations, record);
     take_history(*run->history, record);

@@ -286,7 +286,8 @@ class Verification {
     const auto ran = settings_.find(cell->id);
     if (ran == settings_.end()) return;
     for (const auto& [name, value] : asked.settings)
-      if (ran->second[name] != Value(value)) say(differs(cell->id + ": " + name, value, shown_value(ran->second[name])));
+      if (ran->second[name] != Value(value) && (cell->evidence.purpose.avoided.empty() || find_nemesis(name.substr(0, name.find('.'))) == nullptr))
+        say(differs(cell->id + ": " + name, value, shown_value(ran->second[name])));
   }
 
   // A test case's own settings may change the claims, so one history that agrees is enough.
@@ -356,6 +357,9 @@ void add_unmet_verdict(const ReleaseGate& gate, Verification& verification, std:
   const Conclusion conclusion = verification.conclusion(gate);
   if (const auto line = unmet_verdict(gate, conclusion)) unmet.insert(unmet.begin(), *line);
   if (!gate.strict) return;
+  for (const KnownFailure& entry : gate.known.entries)
+    if (entry.reason == kNotTriaged)
+      unmet.push_back(fmt::format("--strict: the known failure {} is {}; give it a reason", entry.fingerprint, kNotTriaged));
   for (const std::string& line : conclusion.reservations()) unmet.push_back("--strict: " + line);
   if (const std::string gap = verification.unchecked_text(); !gap.empty()) unmet.push_back("--strict: it was verified" + gap);
 }

@@ -18,10 +18,10 @@ struct FailedCase {
   RunEvidence run;
 };
 
-// For the first test case with each new fingerprint, the most telling runs first. The same cases in
+// For the first test case with each new fingerprint that may need the disk model. The same cases in
 // the same order give the same runs, so a suite can be resumed.
-std::vector<SuiteCell> plan_controls(const CertifyRequest& request,
-                                     const std::vector<FailedCase>& failed,
-                                     const KnownFailures& known);
+std::vector<SuiteCell> plan_ext4_runs(const CertifyRequest& request,
+                                      const std::vector<FailedCase>& failed,
+                                      const KnownFailures& known);
 
 }  // namespace assay

@@ -12,13 +12,13 @@ std::vector<SuiteCell> FollowUps::after(const SuiteCell& cell) {
   if (record == nullptr || record->status() == Status::kNotRun || cell.control_for ||
       cell.cell.spec.soak)
     return runs;
-  if (cell.purpose.control_run) spent_ += milliseconds(record->took_ms);
+  if (cell.purpose.is_diagnostic()) spent_ += milliseconds(record->took_ms);
   // Its members follow, and are shorter.
   const bool is_replaced = cell.is_pack() && record->evidence.completion == Status::kVacuous;
   if (auto run =
           tries_untraced_ && !is_replaced ? trials_.after(cell, *record, known_) : std::nullopt)
     spent_ < time_ ? runs.push_back(std::move(*run)) : trials_.give_up(run->cell.id);
-  if (cell.purpose.control_run || record->evidence.findings.empty() ||
+  if (cell.purpose.is_diagnostic() || record->evidence.findings.empty() ||
       !followed_.insert(cell.cell.id).second)
     return runs;
   failed_.push_back(cell);
@@ -28,9 +28,8 @@ std::vector<SuiteCell> FollowUps::after(const SuiteCell& cell) {
     run.cell.id += ".as-claimed";
     run.cell.spec.set = cell.claimed_settings;
     run.purpose.beyond_claims = false;
-    for (SuiteCell& control : plan_controls(request_, failed_cases(), known_))
-      if (const auto& purpose = control.purpose.control_run;
-          purpose && purpose->control == Control::kExt4 && purpose->of == cell.cell.id)
+    for (SuiteCell& control : plan_ext4_runs(request_, failed_cases(), known_))
+      if (const auto& purpose = control.purpose.control_run; purpose && purpose->of == cell.cell.id)
         runs.push_back(std::move(control));
   }
   return runs;
@@ -51,7 +50,7 @@ std::vector<FailedCase> FollowUps::failed_cases() const {
 }
 
 std::vector<SuiteCell> FollowUps::controls() const {
-  std::vector<SuiteCell> runs = plan_controls(request_, failed_cases(), known_);
+  std::vector<SuiteCell> runs = plan_ext4_runs(request_, failed_cases(), known_);
   std::erase_if(runs, [this](const SuiteCell& run) {
     const CertificateCell* record = records_.find(run.cell.id);
     return record != nullptr && record->status() != Status::kFailed;

@@ -139,19 +139,6 @@ TEST_F(FollowUpsTest, AFailureThatAlsoShowsWithoutAPowerLossIsNotRepeated) {
   EXPECT_EQ(runs_on_ext4(run(cases, {"no-disk", "a"})), 0);
 }
 
-TEST_F(FollowUpsTest, ControlsSayWhatAFailureNeedsAndExcuseNothing) {
-  using testing::HasSubstr;
-  const Certificate made = run(kPlain, {"a", "a.no-faults-2", "a.again-1", "a.again-3"});
-  EXPECT_THAT(certificate_summary(made, {.width = 1000}),
-              HasSubstr("it needs no fault (see a.no-faults-2); it showed again in 1 of 3 runs "
-                        "without faults, 2 of 3 runs unchanged, 0 of 3 runs on ext4"));
-  EXPECT_EQ(made.assessment.failures.at(0).runs.size(), 1U);
-  const Certificate once = run(kPlain, {"a"});
-  EXPECT_EQ(once.verdict(), Status::kInvalid);
-  EXPECT_THAT(certificate_summary(once, {.width = 1000}),
-              testing::Not(HasSubstr("needs no fault")));
-}
-
 class TracerTrialsTest : public FollowUpsTest {
  protected:
   static Verdict with(const std::vector<const char*>& violations) {

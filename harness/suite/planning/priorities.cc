@@ -12,9 +12,9 @@ namespace {
 // only its worst cause.
 std::vector<int> evidence_gaps(const Suite& suite, const std::vector<RunEvidence>& runs) {
   std::vector<int> gaps;
+  const UntestableFaults untestable = suite.untestable.with_left_out(runs);
   for (const Obligation& obligation : suite.obligations.guarantees) {
-    const GuaranteeResult row =
-        assess_guarantee(obligation, suite.obligations, runs, suite.untestable);
+    const GuaranteeResult row = assess_guarantee(obligation, suite.obligations, runs, untestable);
     gaps.push_back(row.status != Status::kValid && !row.accepted);
     gaps.push_back(row.runs == 0);
     for (const RequiredFaultResult& fault : row.faults) gaps.push_back(fault.took_effect == 0);

@@ -3,12 +3,18 @@
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
+#include "checkers/base/option_role.h"
 #include "checkers/claims/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/episodes.h"
+#include "harness/plan/items.h"
 #include "results/files/json_lists.h"
 
 namespace assay {
+
+bool can_omit(const Workload& workload, std::string_view operation) {
+  return std::ranges::count(workload.options(), operation, &SettingInfo::name) > 0;
+}
 
 RunPurpose purpose_of(const Plan& plan) {
   RunPurpose purpose;
@@ -16,6 +22,14 @@ RunPurpose purpose_of(const Plan& plan) {
   for (const PlannedFault& fault : plan.faults)
     if (!plan.spec.soak && has_goal(plan, GoalKind::kAlone, *fault.nemesis))
       purpose.faults.insert(fault.nemesis->traits().effect);
+
+  for (const ItemId& id : configured_items(plan))
+    if (id.kind == ItemKind::kRole) purpose.optional.insert(id);
+  if (plan.spec.stress && std::ranges::count(plan.unmapped_roles, OptionRole::kStress) == 0)
+    purpose.optional.insert({ItemKind::kRole, std::string(info_of(OptionRole::kStress).name)});
+  for (const Symbol op : plan.load->ops())
+    if (can_omit(*plan.workload, op.text()))
+      purpose.optional.insert({ItemKind::kOperation, std::string(op.text())});
 
   std::set<std::string>& checks = purpose.checks;
   const Value header = plan.header();

@@ -8,6 +8,8 @@ namespace assay {
 
 inline constexpr int64_t kSimulatedSpeed = 100;  // roughly, against real time
 
+// An option that is named after an operation turns it off.
+bool can_omit(const Workload& workload, std::string_view operation);
 RunPurpose purpose_of(const Plan& plan);
 
 // A rough estimate, from start-up to the written report.

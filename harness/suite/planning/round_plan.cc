@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "harness/suite/executing/runner.h"
+#include "harness/suite/planning/avoidance.h"
 #include "harness/suite/planning/priorities.h"
 
 namespace assay {
@@ -43,6 +44,7 @@ RoundPlan::RoundPlan(Suite suite, const Options& options, const Ledger& records,
       sizing_(sizing),
       schedule_(schedule_options(options)),
       entries_(planned_) {
+  for (SuiteCell& cell : suite_.cells) steer(cell);
   std::vector<size_t> order(suite_.cells.size());
   std::iota(order.begin(), order.end(), 0);
   if (options.time.budget != kNever) order = cases_by_value(suite_);
@@ -52,7 +54,8 @@ RoundPlan::RoundPlan(Suite suite, const Options& options, const Ledger& records,
                            [&](size_t index) { return nights[suite_.cells[index].cell.id]; });
   for (const size_t index : order)
     if (const SuiteCell& cell = suite_.cells[index];
-        cell.purpose.repeats_failure || records.find(cell.cell.id) != nullptr)
+        (cell.purpose.repeats_failure && cell.priority != CasePriority::kLast) ||
+        records.find(cell.cell.id) != nullptr)
       entries_[first_of_run(suite_, index)].is_promised = true;
   std::stable_partition(order.begin(), order.end(),
                         [&](size_t index) { return entries_[index].is_promised; });
@@ -75,7 +78,7 @@ RoundPlan::RoundPlan(Suite suite, const Options& options, const Ledger& records,
 }
 
 size_t RoundPlan::add(SuiteCell cell) {
-  suite_.cells.push_back(std::move(cell));
+  steer(suite_.cells.emplace_back(std::move(cell)));
   entries_.emplace_back();
   return entries_.size() - 1;
 }
@@ -85,6 +88,38 @@ void RoundPlan::add_required(SuiteCell cell) {
   entries_[index].is_promised = true;
   if (suite_.cells[index].runs_beside.empty()) enqueue(index);
   follow_ledger(index);
+  update_required();
+}
+
+void RoundPlan::add_spare(SuiteCell cell) {
+  if (records_.find(cell.cell.id) != nullptr) return add_required(std::move(cell));
+  cell.priority = CasePriority::kLast;
+  entries_[add(std::move(cell))].place = Place::kSpare;
+  update_required();
+}
+
+// A test case that has begun goes on as it did. A repetition of a failure is meant to meet it.
+void RoundPlan::steer(SuiteCell& cell) const {
+  if (cell.control_for || cell.purpose.repeats_failure || cell.purpose.control_run) return;
+  const CertificateCell* record = records_.find(cell.cell.id);
+  set_avoided(record != nullptr && record->status() != Status::kNotRun
+                  ? record->evidence.purpose.avoided
+                  : avoided_,
+              cell);
+}
+
+void RoundPlan::stop_making_up() {
+  if (std::exchange(makes_up_, false)) update_required();
+}
+
+void RoundPlan::avoid(const Triggers& triggers) {
+  if (std::exchange(avoided_, triggers) == triggers) return;
+  for (const ScheduledCase& one : schedule_.waiting()) {
+    steer(suite_.cells[one.index]);
+    for (const size_t index : cells_beside(one.index)) steer(suite_.cells[index]);
+  }
+  for (size_t index = 0; index < entries_.size(); ++index)
+    if (entries_[index].place == Place::kSpare) steer(suite_.cells[index]);
   update_required();
 }
 
@@ -99,6 +134,7 @@ std::vector<size_t> RoundPlan::cells_beside(size_t index) const {
 TestCase RoundPlan::sized_case(size_t index, Nanos now) {
   const SuiteCell& cell = suite_.cells[index];
   TestCase sized = cell.cell;
+  if (auto spec = spec_avoiding(sized.spec, cell.purpose.avoided)) sized.spec = std::move(*spec);
   const RoundTime& time = options_.time;
   if (time.budget == kNever || !is_sized(cell)) return sized;
   TestSpec& spec = sized.spec;
@@ -177,7 +213,10 @@ void RoundPlan::update_required() {
   required_.clear();
   std::set<size_t> dispensable;
   for (size_t index = 0; index < entries_.size(); ++index) {
-    if (entries_[index].is_promised) required_.insert(index);
+    const SuiteCell& cell = suite_.cells[index];
+    const bool makes_up = index >= planned_ && !cell.purpose.repeats_failure &&
+                          !cell.purpose.control_run && records_.find(cell.cell.id) == nullptr;
+    if (entries_[index].is_promised && (makes_up_ || !makes_up)) required_.insert(index);
     if (entries_[index].place == Place::kSpare) dispensable.insert(index);
   }
   for (const ScheduledCase& one : schedule_.waiting()) {
@@ -185,7 +224,7 @@ void RoundPlan::update_required() {
     dispensable.insert(one.index);
     for (const size_t index : cells_beside(one.index)) dispensable.insert(index);
   }
-  if (options_.owes_evidence && !dispensable.empty()) {
+  if (options_.owes_evidence && makes_up_ && !dispensable.empty()) {
     for (const size_t index : required_cases(suite_, dispensable, records_, known_)) {
       required_.insert(first_of_run(suite_, index));
       if (entries_[index].place != Place::kSpare) continue;

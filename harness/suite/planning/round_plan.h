@@ -27,6 +27,7 @@ class RoundPlan {
     bool owes_evidence = true;                      // only the first round does
     ScheduleOptions schedule;                       // without its deadline and margin
     std::map<std::string, int64_t> earlier_nights;  // that ran each test case
+    Triggers avoided;                               // at its start
   };
   // The references must outlive it.
   RoundPlan(Suite suite, const Options& options, const Ledger& records, const KnownFailures& known,
@@ -37,6 +38,10 @@ class RoundPlan {
 
   // A cell that runs beside another starts no run of its own, unless it stays undecided.
   void add_required(SuiteCell cell);
+  void add_spare(SuiteCell cell);        // it runs only if evidence is missing
+  void avoid(const Triggers& triggers);  // in the runs that have not begun
+  // The suite has failed and its time is up, so it requires only what it did from the start.
+  void stop_making_up();
   std::vector<size_t> cells_beside(size_t index) const;  // in the order of its spec
   TestCase sized_case(size_t index, Nanos now);
   // After the attempt has been recorded.
@@ -58,6 +63,7 @@ class RoundPlan {
   };
 
   size_t add(SuiteCell cell);
+  void steer(SuiteCell& cell) const;
   void enqueue(size_t index);
   void follow_ledger(size_t index);
   void update_required();
@@ -68,8 +74,10 @@ class RoundPlan {
   const KnownFailures& known_;
   LoadSizing& sizing_;
   Schedule schedule_;
+  Triggers avoided_ = options_.avoided;
   const size_t planned_ = suite_.cells.size();  // further cells follow those
   std::vector<Entry> entries_;                  // as the cells
+  bool makes_up_ = true;                        // for evidence that runs did not give
   std::set<size_t> required_;                   // for now
 };
 

@@ -45,6 +45,8 @@ std::vector<std::string> unmatched_names(const Suite& suite, const KnownFailures
             unmatched_name("known failures", name, "test case of this profile", suite.case_names));
     }
     std::vector<std::string> faults = entry.faults;
+    for (const Trigger& trigger : entry.triggers)
+      if (trigger.is_fault()) faults.push_back(trigger.item.name);
     if (constexpr std::string_view kAction = "action/";
         entry.fingerprint.starts_with(kAction) &&
         entry.fingerprint.find_first_of("*; ") == std::string::npos)

@@ -140,7 +140,8 @@ std::map<std::string, NightlyCoverage> NightState::add(const Certificate& night,
   return so_far;
 }
 
-std::vector<SuiteCell> NightState::repeats(const CertifyRequest& request, Console& console) const {
+std::vector<SuiteCell> NightState::repeats(const CertifyRequest& request,
+                                           const KnownFailures& known, Console& console) const {
   std::vector<SuiteCell> cells;
   std::set<uint32_t> seen;
   for (const Failure& failure : failures) {
@@ -167,6 +168,7 @@ std::vector<SuiteCell> NightState::repeats(const CertifyRequest& request, Consol
                      .name = id,
                      .purpose = {.repeats_failure = true},
                      .duration = expected_duration(*plan)});
+    if (lists_fingerprint(known, failure.fingerprint)) cells.back().priority = CasePriority::kLast;
   }
   return cells;
 }

@@ -28,7 +28,8 @@ struct NightState {
   // Takes in the night whose certificate is in `folder`.
   std::map<std::string, NightlyCoverage> add(const Certificate& night, const std::string& folder);
   // The shard's test cases that repeat the failures. Those that cannot run get a note.
-  std::vector<SuiteCell> repeats(const CertifyRequest& request, Console& console) const;
+  std::vector<SuiteCell> repeats(const CertifyRequest& request, const KnownFailures& known,
+                                 Console& console) const;
 };
 
 struct Schema;

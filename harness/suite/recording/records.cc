@@ -13,12 +13,12 @@
 #include "checkers/base/json_text.h"
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
+#include "harness/plan/store_set_up.h"
 #include "harness/plan/upgrade.h"
 #include "harness/suite/recording/seal.h"
 #include "results/files/files.h"
 #include "results/files/schema.h"
 #include "results/stored/store.h"
-#include "targets/adapters/store_version.h"
 #include "targets/digest/program_hash.h"
 
 namespace assay {
@@ -86,15 +86,7 @@ void identify_store(const TestSpec& spec, Certificate& certificate) {
     if (!option.fallback.empty() && !certificate.settings.contains(name))
       certificate.default_settings[name] = option.fallback;
   }
-  // SSH hosts may have another version than this machine, unless the store is uploaded.
-  const Installation& installation = plan->target->installation();
-  const CommandSpec command = installation.version_command();
-  const auto uploads = installation.uploads();
-  const bool uploaded =
-      installation.image_archive(0) || std::ranges::find_first_of(command.argv, uploads) != command.argv.end();
-  if (command.argv.empty() || plan->is_simulated() || (!plan->hosts.empty() && !uploaded)) return;
-  const auto printed = printed_version(command);
-  certificate.store_version = printed ? *printed : "unknown: " + printed.error().message;
+  certificate.store_version = store_version(*plan);
 }
 
 Result<std::string> key_of(const SuiteCell& cell) {

@@ -302,16 +302,18 @@ std::string to_string(const Design& design) {
                "; the last action forgets", "; its view trickles", "; its import trickles"});
   text += name_in(design.item_flaw, {"", "; ignores deletes", "; cuts large values",
                                      "; the last shard forgets", "; SIGTERM makes it forget"});
-  if (const auto& flaw = design.flaw)
+  std::vector<Flaw> flaws = design.rivals;
+  if (design.flaw) flaws.push_back(*design.flaw);
+  for (const Flaw& flaw : flaws)
     text += fmt::format(
         "; {} {} (n{}) {}{}",
-        name_in(flaw->effect, {"loses", "corrupts", "repeats", "refuses", "hangs", "stalls",
-                               "spins", "stops replicating", "exits", "writes alone"}),
-        name_in(flaw->scope, {"everywhere", "on one node", "on some keys", "for one kind"}),
-        flaw->node + 1,
-        name_in(flaw->trigger, {"always", "after a restart", "after a failover", "in a partition",
-                                "after a restore"}),
-        flaw->first_run_only ? ", in one run" : "");
+        name_in(flaw.effect, {"loses", "corrupts", "repeats", "refuses", "hangs", "stalls", "spins",
+                              "stops replicating", "exits", "writes alone"}),
+        name_in(flaw.scope, {"everywhere", "on one node", "on some keys", "for one kind"}),
+        flaw.node + 1,
+        name_in(flaw.trigger, {"always", "after a restart", "after a failover", "in a partition",
+                               "after a restore", "after a cut", "after a pause"}),
+        flaw.first_run_only ? ", in one run" : "");
   if (design.flaw && design.flaw->trickles) text += ", nine times in ten";
   return text + (design.flaw && design.flaw->spares_mismatches ? ", if it would match" : "");
 }

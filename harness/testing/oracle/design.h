@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "checkers/base/time.h"
 #include "checkers/claims/claim_types.h"
@@ -31,7 +32,15 @@ enum class FlawEffect : uint8_t {
   kWriteAlone,  // a node without a quorum acknowledges writes
 };
 enum class FlawScope : uint8_t { kAll, kOneNode, kSomeKeys, kOneKind };
-enum class FlawTrigger : uint8_t { kAlways, kRestart, kFailover, kPartition, kRestore };
+enum class FlawTrigger : uint8_t {
+  kAlways,
+  kRestart,
+  kFailover,
+  kPartition,  // a node is silent, for whatever reason
+  kRestore,
+  kCut,  // two nodes run, and do not hear each other
+  kPause,
+};
 
 struct Flaw {
   FlawEffect effect;
@@ -167,6 +176,8 @@ struct Design {
   std::optional<Clients> clients;
   // Conditional writes fail while any node is away. Only the workloads that have them can tell.
   bool guards_need_all = false;
+  // Beside `flaw`. In each run, the first one to be triggered hides the others.
+  std::vector<Flaw> rivals = {};  // NOLINT(readability-redundant-member-init): optional
 
   Retries retries() const { return clients ? clients->retries : Retries::kNever; }
   bool is_correct() const { return !flaw && !guards_need_all && retries() != Retries::kUnsafe; }

@@ -59,6 +59,8 @@ bool FlawedStore::is_stalled() const {
 }
 
 void FlawedStore::trigger(FlawTrigger event) {
+  for (const Flaw& rival : design_.rivals)
+    if (rival.trigger == event && active_since_ == kNever) flaw_ = rival;
   if (flaw_ && flaw_->trigger == event) active_since_ = std::min(active_since_, loop_.now());
 }
 
@@ -70,6 +72,7 @@ void FlawedStore::crash(int node) {
 
 void FlawedStore::boot(sim::Machine& machine) {
   store_.boot(machine);
+  stints_.erase(machine.index() % design_.replicas());
   if (!awaiting_restart_.contains(machine.index() % design_.replicas())) return;
   truth_.restart_reached = true;
   trigger(FlawTrigger::kRestart);
@@ -81,11 +84,26 @@ void FlawedStore::tick(int node) {
   if (is_whole()) last_whole_ = loop_.now();
   if (machine == nullptr || first_request_ == kNever) return;
   if (loop_.now() > first_request_ + seconds(1)) trigger(FlawTrigger::kAlways);
+  note_silence(node);
   if (store_.term() > 1) trigger(FlawTrigger::kFailover);
   if (loop_.now() > last_whole_ + seconds(1)) trigger(FlawTrigger::kPartition);
   if (has(kStopReplicating) && in_scope(node, {})) store_.freeze(node);
   if (streak_) watch_stall();
   if (loop_.now() >= next_host_line_) report_host(*machine);
+}
+
+void FlawedStore::note_silence(int node) {
+  const Nanos now = loop_.now();
+  Stint& own = stints_.try_emplace(node, Stint{now, now}).first->second;
+  if (now - own.last > kTick * 2) {
+    own.begin = now;
+    trigger(FlawTrigger::kPause);
+  }
+  own.last = now;
+  for (const auto& [other, its] : stints_)
+    if (now - std::max(own.begin, its.begin) > kTick * 6 && now - its.last <= kTick &&
+        !store_.hears(node, other))
+      trigger(FlawTrigger::kCut);
 }
 
 // As harness/run/host_monitor.cc would.

@@ -41,6 +41,12 @@ class FlawedStore {
     std::set<int> followers;
   };
 
+  // The time for which a node has run without a break.
+  struct Stint {
+    Nanos begin = kNever, last = kNever;
+  };
+
+  void note_silence(int node);
   bool has(FlawEffect effect) const;
   bool in_scope(int node, const Op& op) const;
   bool is_stalled() const;
@@ -65,6 +71,7 @@ class FlawedStore {
   Nanos last_whole_;
   Nanos next_host_line_;
   std::set<int> awaiting_restart_;
+  std::map<int, Stint> stints_;
   std::map<Symbol, Nanos> acknowledged_;  // a key's first write
   std::optional<Streak> streak_;
   bool stale_in_the_end_ = false;

@@ -62,7 +62,7 @@ TEST(LedgerOracle, PackedEqualsUnpacked) {
 }
 
 TEST(LedgerOracle, NothingInTheFolderIsOverlooked) {
-  const auto [first, last] = seeds_to_run(12);
+  const auto [first, last] = seeds_to_run(20);
   Property stands{"a violation in any history stands after --resume"},
       completes{"a resumed suite passes a correct store"};
   for (uint64_t seed = first; seed <= last; ++seed) {

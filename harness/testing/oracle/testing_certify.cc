@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "checkers/base/formatting.h"
+#include "checkers/cluster/harness_failure.h"
 #include "checkers/foreign/checking.h"
 #include "harness/plan/describe.h"
 #include "harness/run/live_run.h"
@@ -87,6 +88,13 @@ class InlineExecutor final : public Executor {
       std::filesystem::resize_file(path, std::filesystem::file_size(path) * percent / 100);
     auto checked = check_file(path, {}, {.jobs = 1});
     if (!checked) return checked.error();
+    // Nothing says whether a full disk has cut the history, and caused an outage near its end.
+    if (const Nanos end = harness_suspect_from(checked->history); percent < 100) {
+      Verdict proven{.name = checked->verdict.name, .safety = Safety::kUnknown};
+      for (const Verdict& part : checked->verdict.children)
+        if (is_proven_before(part, end)) proven.add(part);
+      checked->verdict = std::move(proven);
+    }
     if (asked_.is_vacuous && asked_.is_vacuous(test_case))
       checked->verdict.add({.name = "non-vacuity", .safety = Safety::kVacuous});
     if (!asked_.death) return std::move(checked->verdict);
@@ -165,7 +173,8 @@ Result<Certificate> certify_model(const Design& design, uint64_t seed, Truth& tr
   const RoundsOptions options{.folder = folder.path(),
                               .jobs = 1,
                               .known_failures = asked.known,
-                              .max_time = asked.max_time};
+                              .max_time = asked.max_time,
+                              .steers = asked.steers};
   auto rounds = run_rounds(request, options, executor, console);
   if (!rounds && rounds.error().message == kDied) {
     if (auto added = record_unrecorded(request, folder.path(), console); !added)

@@ -34,6 +34,7 @@ struct Asked {
   bool no_pack = false;
   std::function<bool(const TestCase&)> is_vacuous;  // whatever its history shows
   std::optional<Death> death;
+  bool steers = false;
 };
 
 // Truth::signal_at is Ctrl-C, or else the end of `max_time` if there is one.

@@ -1,0 +1,48 @@
+// Takes a suite around its failures, so that one bug does not hide the others. It reruns a failed
+// test case without a likely trigger, and then leaves that trigger out of the runs that follow.
+#pragma once
+
+#include <map>
+#include <set>
+#include <vector>
+
+#include "harness/suite/suite.h"
+#include "results/assessment/certificate.h"
+
+namespace assay {
+
+class Detours {
+ public:
+  // `known` must outlive it.
+  explicit Detours(const KnownFailures& known) : known_(known), avoided_(known.triggers()) {}
+
+  // What the suite's runs leave out now.
+  const Triggers& avoided() const { return avoided_; }
+  // For each known failure with a trigger, one of the suite's runs that does not leave it out.
+  std::vector<SuiteCell> seeking_runs(const Suite& suite, const CertifyRequest& request) const;
+
+  void learn(const CertificateCell& record);
+  // The cell's run has ended, with this spec. Call it after learn().
+  void note_end(const SuiteCell& cell, const TestSpec& ran);
+  // Each tries the likeliest trigger that was not tried yet. A failure gets one at a time, and
+  // once the suite's time is up, only its first.
+  std::vector<SuiteCell> take_reruns(bool has_time);
+  // The failed test cases that can now reach their goals, for the suite to run if it needs them.
+  std::vector<SuiteCell> take_second_chances();
+
+ private:
+  Triggers avoided_apart_from(const Failure* own) const;
+  std::optional<SuiteCell> rerun_of(const Failure& failure, const SuiteCell& failed,
+                                    int number) const;
+
+  const KnownFailures& known_;
+  Triggers avoided_;
+  std::vector<RunEvidence> runs_;  // the latest
+  std::vector<Failure> failures_;
+  std::map<std::string, SuiteCell> failed_;        // by id
+  std::set<std::string> unfinished_;               // those of them that fell short of their goals
+  std::map<std::string, int> reruns_;              // by the test case that they repeat
+  std::map<std::string, std::string> unrecorded_;  // reruns, with that test case
+};
+
+}  // namespace assay
