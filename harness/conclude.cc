@@ -16,6 +16,7 @@
 #include "results/files/files.h"
 #include "results/report/drawings.h"
 #include "results/report/run_failures.h"
+#include "targets/agent/disk/kept_copy.h"
 #include "targets/agent/files.h"
 
 namespace assay {
@@ -30,6 +31,7 @@ uintmax_t bytes_below(const fs::path& folder) {
   std::error_code error, ignored;
   // A lost agent can leave a dead mount behind, at which a range loop would throw.
   for (fs::recursive_directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error)) {
+    if (entry->path().filename() == agent::kKeptCopyFolder) entry.disable_recursion_pending();  // it has its own limit
     if (entry->is_regular_file(ignored)) bytes += entry->file_size(ignored);
   }
   return bytes;
@@ -75,9 +77,11 @@ void keep_or_remove_data(const Plan& plan, const RunFolder& folder, bool wanted,
   if (keep && (plan.spec.keep_data || bytes_below(folder.file("nodes")) <= kDataBytesMax)) return;
   if (keep)
     console.note("the nodes' data folders are too large and are not kept (--keep-data keeps them)");
-  for (const NodeInfo& node : plan.layout.nodes)
+  for (const NodeInfo& node : plan.layout.nodes) {
     for (const char* name : {"data", kBackupsFolder})
       (void)agent::remove_tree(folder.node_path(node.name) + "/" + name);
+    if (!keep) (void)agent::remove_tree(folder.node_path(node.name) + "/" + agent::kKeptCopyFolder);
+  }
 }
 
 Verdict undecided(std::string reason) {

@@ -42,13 +42,14 @@ class ColdKeys {
 
   bool empty() const { return written_.empty(); }
 
-  Op change(Rng& rng, int64_t value) const {
+  Op change(Rng& rng, int64_t value, bool with_delete) const {
     size_t index = empty() ? 0 : rng.below(written_.size());
     if (written_.size() < kColdKeysMax && (index % kWriteOnceStride == 0 || rng.chance(1, 2)))
       return operation(f::write, new_key(value), value);
     while (index % kWriteOnceStride == 0) index = rng.below(written_.size());
     const Symbol key = written_[index];
-    return rng.chance(1, 2) ? operation(f::delete_, key) : operation(f::write, key, value);
+    return rng.chance(1, 2) && with_delete ? operation(f::delete_, key)
+                                           : operation(f::write, key, value);
   }
 
   Op read(Rng& rng, Nanos now) const {
@@ -175,7 +176,7 @@ std::vector<Role> assign_roles(const WorkloadOptions& options) {
 // What all groups of workers share.
 struct State {
   std::vector<Role> roles;
-  bool with_cas;
+  bool with_cas, with_delete;
   ColdKeys cold;
   std::array<SizedKey, 3> sized = {SizedKey(kLargeValueKey, kLargeLifetime),
                                    SizedKey(kKeptLargeKey), SizedKey(kKeptMediumKey)};
@@ -227,13 +228,14 @@ class GroupLoad final : public Generator {
     const int64_t value = state_.next_value;
     const bool reading = role == Role::kBoth ? rng.chance(1, 2) : role == Role::kReader;
     for (const SizedKey& key : state_.sized)
-      if (auto op = key.due(reading, now, value)) return *op;
+      if (auto op = key.due(reading, now, value); op && (state_.with_delete || op->f != f::delete_))
+        return *op;
     if (reading) {
       const bool hot = state_.cold.empty() || rng.chance(1, 2);
       return hot ? operation(f::read, hot_) : state_.cold.read(rng, now);
     }
-    if (rng.chance(1, 3)) return state_.cold.change(rng, value);
-    if (rng.chance(1, 10)) return operation(f::delete_, hot_);
+    if (rng.chance(1, 3)) return state_.cold.change(rng, value, state_.with_delete);
+    if (rng.chance(1, 10) && state_.with_delete) return operation(f::delete_, hot_);
     if (!state_.with_cas || rng.chance(1, 2)) return operation(f::write, hot_, value);
     // A cas from the previous value usually has to fail.
     return operation(f::cas, hot_, Value::pair(rng.chance(3, 4) ? latest_ : previous_, value));
@@ -258,6 +260,7 @@ class Churn final : public Workload {
   Value header() const override { return cas_register_header(); }
   std::vector<SettingInfo> options() const override {
     return {{"cas", "true", "include compare-and-set (off for a target that lacks it)"},
+            {"delete", "true", "include deletes"},
             {"list", "auto",
              "list the cold keys: true, false, or auto for a target that has list but neither "
              "watches nor conditional writes"}};
@@ -266,13 +269,15 @@ class Churn final : public Workload {
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
     SettingsReader settings(name(), options.settings, this->options());
     const bool with_cas = settings.one_of("cas", {"true", "false"}) == "true";
+    const bool with_delete = settings.one_of("delete", {"true", "false"}) == "true";
     const std::string list(settings.one_of("list", {"auto", "true", "false"}));
     if (settings.mistake()) return *settings.mistake();
     const bool with_list = list == "auto" ? options.lists_need_cover : list == "true";
-    const auto state =
-        std::make_shared<State>(State{assign_roles(options), with_cas, ColdKeys(with_list)});
+    const auto state = std::make_shared<State>(
+        State{assign_roles(options), with_cas, with_delete, ColdKeys(with_list)});
     KeyedShape shape;
     if (!with_cas) shape.unused_ops = {f::cas};
+    if (!with_delete) shape.unused_ops.push_back(f::delete_);
     if (with_list) shape.added_ops = {f::list};
     shape.on_completion = [state](const Op& op, Nanos now) { state->completed(op, now); };
     shape.other_keys = [state] {

@@ -113,6 +113,16 @@ TEST_F(ChurnTest, KeptKeysAreWrittenUntilAcknowledgedAndThenOnlyRead) {
   EXPECT_EQ(successes_on(kKeptMediumKey, simulated), "wrrrrr");
 }
 
+TEST_F(ChurnTest, CanLeaveOutDeletes) {
+  settings_ = {{"delete", "false"}};
+  SimulatedMap map({}, Rng(3));
+  simulation_.effect = [&](const Op& op, Worker worker) {
+    EXPECT_NE(op.f, f::delete_);
+    return map.serve(op, worker);
+  };
+  EXPECT_EQ(check(run()), Word::kValid);
+}
+
 TEST_F(ChurnTest, FindsIgnoredDeletesAndEmptyListsWithoutCas) {
   settings_ = {{"cas", "false"}, {"list", "true"}};
   for (const Symbol ignored : {Symbol(), f::delete_, f::list}) {

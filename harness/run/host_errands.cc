@@ -5,6 +5,7 @@
 #include "checkers/base/formatting.h"
 #include "harness/run/real_loop.h"
 #include "harness/signal_flag.h"
+#include "targets/agent/disk/kept_copy.h"
 #include "targets/agent/host_slot.h"
 #include "targets/agent/pack.h"
 #include "targets/agent/process/child.h"
@@ -23,7 +24,7 @@ constexpr std::string_view kBegin = "assay-host:begin\n";  // a login or sudo ma
 
 constexpr const char* kPack = R"sh(echo assay-host:begin
 [ -x "$1" ] || { echo "$1 is gone"; exit 1; }
-{ "$1" --pack "$2" "$3" data "$4" | head -c "$5"; [ "$3" = all ] || "$1" --remove "$2"; } 2>/dev/null
+{ "$1" --pack "$2" "$3" data "$4" "$6" | head -c "$5"; [ "$3" = all ] || "$1" --remove "$2"; } 2>/dev/null
 exit 0)sh";
 // Many stores preallocate their logs, whose zeros need no space here.
 constexpr const char* kUnpack =
@@ -98,7 +99,7 @@ void collect_from_hosts(const ClusterPlan& plan, const RunFolder& folder,
         {host, (host.sudo ? "sudo -n " : "") +
                    shell_line({"sh", "-c", host_errands::kPack, "sh", info.bin_dir + "/assay-agent",
                                info.folder, with_data ? "all" : "logs", kBackupsFolder,
-                               std::to_string(limit << 20)})});
+                               std::to_string(limit << 20), agent::kKeptCopyFolder})});
   }
   const SignalFlag signals;
   run_errands(errands, host_errands::kFetchPatience, *signals.flag());

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "results/files/files.h"
+#include "targets/agent/disk/kept_copy.h"
 #include "targets/agent/files.h"
 #include "targets/api/secrets.h"
 
@@ -18,7 +19,8 @@ void mask_node_files(const RunFolder& folder, bool spares_data) {
     const fs::path& path = entry->path();
     const fs::file_status status = entry->symlink_status(ignored);
     if (!fs::is_regular_file(status)) {
-      if (!agent::share_mount(path, folder.path()) || (spares_data && path.filename() == "data"))
+      if (!agent::share_mount(path, folder.path()) ||
+          (spares_data && (path.filename() == "data" || path.filename() == agent::kKeptCopyFolder)))
         entry.disable_recursion_pending();
     } else if (const auto text = read_file(path)) {
       // By a new file, which leaves other links to the old one alone.

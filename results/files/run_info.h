@@ -51,6 +51,7 @@ struct RunInfo {
   std::vector<std::pair<std::string, Nanos>> timings;  // further steps, in order: "start", "load"
 
   std::string set_up;               // the text of kSetUpFile
+  std::vector<std::string> kept_copies;  // of the data after a disk fault, relative to the folder
   std::vector<NodeLog> crash_logs;  // after a crash: one per log file, with lines if its node crashed
   std::string link_base;            // the run folder as links name it; empty: the report lies in it
   std::vector<NodeLog> logs;  // around the witness (node_log.h: logs_around)

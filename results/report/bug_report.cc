@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
+#include "checkers/cluster/power_losses.h"
 #include "checkers/episode_context.h"
 #include "results/measure/anomaly_time.h"
 #include "results/report/failure_story.h"
@@ -59,6 +60,25 @@ std::string log_before(const NodeLog& log, Nanos end) {
   return text;
 }
 
+// A maintainer's first doubt is whether a real disk can do what the simulated one did.
+std::vector<std::string> disk_notes(const Report& report, Nanos end) {
+  std::vector<std::string> notes;
+  const PowerLosses losses = power_losses(report.history);
+  if (losses.first_modelled <= end)
+    notes.emplace_back(
+        losses.first_posix_only <= end
+            ? "Power losses were simulated. POSIX allows what they undid, but ext4 and XFS keep "
+              "changes of names in order."
+            : "Power losses were simulated, and took only unsynced changes, as ext4 and XFS can. "
+              "Zeros in place of an append need ext4.");
+  if (!report.info.kept_copies.empty())
+    notes.push_back(fmt::format(
+        "To repeat a node's start, put the files that its last disk fault left ({}) into its data "
+        "folder, and run its command.",
+        fmt::join(report.info.kept_copies, ", ")));
+  return notes;
+}
+
 }  // namespace
 }  // namespace bug_parts
 
@@ -71,6 +91,7 @@ Document bug_report(const Report& report) {
   page.in(kMarkdown).code("how the nodes were started; their files are in nodes/",
                           report.info.set_up);
   page.list("the faults until then", bug_parts::steps_before(report, end));
+  page.list("about the disk", bug_parts::disk_notes(report, end));
   if (!report.witness_operations.empty() && !worst.anomalies.empty() &&
       worst.anomalies.front().keys.size() == 1)
     page.list("the changes of that key, with the witness",

@@ -95,7 +95,7 @@ void add_short_scope(const Report& report, bool has_story, Rows& rows) {
   using namespace report;
   // An episode and a story tell the faults before the violation too.
   const bool has_episode = std::ranges::any_of(report.scope, [](const auto& row) { return row.first == kEpisodeRow; });
-  add({has_episode || has_story ? kEpisodeRow : kMeanwhileRow, kExtentRow, kNodeLogRow, kStallRow, kOutageRow, kOutageEndRow,
+  add({has_episode || has_story ? kEpisodeRow : kMeanwhileRow, kWriteRow, kExtentRow, kNodeLogRow, kStallRow, kOutageRow, kOutageEndRow,
        kUnusualRow, kPowerLossRow, kCommandsRow, kSoakRow});
   if (!has_story) add({kOutageErrorRow});
   const HistoryHeader& header = report.history.header();

@@ -14,6 +14,7 @@
 #include "results/assessment/anomaly_kinds.h"
 #include "results/measure/anomaly_time.h"
 #include "results/report/fault_reach.h"
+#include "results/report/harmed_write.h"
 #include "results/report/markup.h"
 #include "results/report/unusual_lines.h"
 #include "results/report/words.h"
@@ -340,6 +341,8 @@ std::vector<std::pair<std::string, std::string>> witness_context_rows(const Repo
     if (const std::string extent = extent_of_wrong_read(report.history, *wrong);
         !extent.empty() && kind_of(report.witness.path, {}).is_of_content)
       rows.emplace_back(kExtentRow, undone_delete(report.history, *wrong) + extent);
+    rows.emplace_back(kWriteRow,
+                      fate_of_harmed_write(report.history, report.witness_operations, *wrong));
   }
   if (report.verdict.word() == Word::kBlocked || report.verdict.word() == Word::kInvalid)
     rows.emplace_back(kPowerLossRow, power_loss_text(report));

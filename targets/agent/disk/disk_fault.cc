@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "targets/agent/disk/disk_program.h"
+#include "targets/agent/disk/kept_copy.h"
 #include "targets/agent/trace/tracer_link.h"
 
 namespace assay::agent {
@@ -104,6 +105,14 @@ void DiskFault::look_for_strays(const std::string& daemon) {
       if (disk_->outside.size() < kOutsideMax) disk_->outside.insert(path);
 }
 
+// The disk program's own folder lies below its mount, where reading has no effect on a fault.
+void DiskFault::keep_files() const {
+  const std::filesystem::path folder = disk_->folder;
+  keep_copy(disk_->real.is_mounted() ? disk_->folder
+                                     : "/proc/" + std::to_string(disk_->fuse.program()) + "/cwd/",
+            folder.parent_path() / kKeptCopyFolder);
+}
+
 Result<FaultSeen> DiskFault::discard_unsynced(const Settings& settings) {
   if (skipped()) return FaultSeen{.installed = true, .evidence = "nothing was dropped"};
   FaultSeen seen{.installed = true, .bit = true};
@@ -120,14 +129,18 @@ Result<FaultSeen> DiskFault::discard_unsynced(const Settings& settings) {
     if (const size_t list = lost->find(": "); list != std::string::npos)
       loss.changes = lost->substr(list + 2);
     loss.posix_only = static_cast<int64_t>(number_in(*lost, "posix_only"));
-    seen.evidence = "power lost: " + std::to_string(number_in(*lost, "bytes")) + " bytes of " +
-                    std::to_string(number_in(*lost, "files")) + " files and " +
-                    std::to_string(number_in(*lost, "entries")) +
-                    " directory entries were unsynced and discarded" +
-                    lost->substr(std::min(lost->find(':'), lost->size()));
+    const uint64_t age = number_in(*lost, "age");
+    seen.evidence =
+        "power lost: " + std::to_string(number_in(*lost, "bytes")) + " bytes of " +
+        std::to_string(number_in(*lost, "files")) + " files and " +
+        std::to_string(number_in(*lost, "entries")) +
+        " directory entries were unsynced and discarded" +
+        (loss.changes.empty() || age == 0 ? "" : ", all under " + std::to_string(age) + " s old") +
+        lost->substr(std::min(lost->find(':'), lost->size()));
     if (number_in(*lost, "unheld") > 0)
       seen.evidence += " (writes could not overlap syncs: ptrace was refused)";
   }
+  if (!loss.modelled || !loss.changes.empty()) keep_files();
   // A store that keeps its files elsewhere was merely killed, which proves nothing about its syncs.
   const std::string only = "{folder}/data, the only directory that loses power";
   if (!disk_->used) {

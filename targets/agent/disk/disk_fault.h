@@ -62,6 +62,7 @@ class DiskFault : public NodeFault {
   void look_for_strays(const std::string& daemon);
   // Once the daemon is dead. It has no effect on a store whose data is elsewhere.
   Result<FaultSeen> discard_unsynced(const Settings& settings);
+  void keep_files() const;  // as they are now, while the daemon is dead
 
   FaultContext context_;
   std::shared_ptr<NodeDisk> disk_;

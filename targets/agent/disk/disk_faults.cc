@@ -170,6 +170,7 @@ class Corruption : public DiskFault {
     const auto damaged = ask("damage " + std::exchange(due_, ""));
     if (!damaged) return context_.lost(kind(), damaged.error().message);
     done_ = *damaged;
+    keep_files();
   }
   void look(Done<FaultSeen> done) override {
     if (done_.empty()) return done(FaultSeen{.installed = true});

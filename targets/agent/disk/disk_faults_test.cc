@@ -128,6 +128,20 @@ TEST_F(DiskFaults, OnlyAReadOfTheStoreFailsAndTheEndReportsALateOne) {
   EXPECT_EQ(agent.ask({{"do", "unfault"}, {"kind", "disk-error"}})["bit"], true);
 }
 
+TEST_F(DiskFaults, TheFilesAreKeptAsThePowerLossLeftThem) {
+  AgentUnderTest agent;
+  prepare(agent, "power-loss");
+  agent.start_shell("d", "cd " + data() + "; echo one >a; sync; for i in $(seq 30); do echo two >$i; done; exec sleep 1000");
+  ASSERT_TRUE(eventually([&] { return read_whole(data() + "/30") == "two\n"; }));
+  const json lost = agent.ask({{"do", "fault"}, {"kind", "power-loss"}, {"daemon", "d"}});
+  EXPECT_NE(lost.dump().find(" s old: "), std::string::npos) << lost;
+  std::ofstream(data() + "/a") << "repaired";
+  const std::string copy = scratch_.path("after-disk-fault/");
+  EXPECT_EQ(read_whole(copy + "a"), "one\n");
+  for (int i = 1; i <= 30; ++i)
+    EXPECT_EQ(read_whole(copy + std::to_string(i)), read_whole(data() + "/" + std::to_string(i)));
+}
+
 TEST_F(DiskFaults, SyncAndSyncfsMakeAllOfTheirFileSystemDurable) {
   AgentUnderTest agent;
   prepare(agent, "power-loss");

@@ -184,7 +184,7 @@ class DiskCommands {
     return "files=" + std::to_string(lost.files) + " bytes=" + std::to_string(lost.bytes) + " torn=" +
            std::to_string(lost.torn) + " entries=" + std::to_string(lost.entries) +
            " posix_only=" + std::to_string(lost.posix_only) +
-           " unheld=" + std::to_string(disk_.holds_refused) + list_changes(lost.changes);
+           " unheld=" + std::to_string(disk_.holds_refused) + " age=" + std::to_string(lost.age) + list_changes(lost.changes);
   }
 
   std::string seen() const {

@@ -5,7 +5,7 @@
 // Commands come on one descriptor, a line each; each is answered by a line on the other:
 //   lose [SEED [SPARE...]]
 //                    what was not synced is gone, but for what the seed draws
-//                   -> ok files=… bytes=… torn=… entries=… posix_only=… unheld=…[: changes]
+//                   -> ok files=… bytes=… torn=… entries=… posix_only=… unheld=… age=…[: changes]
 //   fail OP N        the N-th call of fsync, write or read from now on fails with EIO, once -> ok
 //   fail read N AGENT STORE...   the same, but only the store's reads count (callers.h)       -> ok
 //   full BYTES       so many more bytes can be written, then ENOSPC                          -> ok

@@ -273,8 +273,8 @@ TEST_F(DiskProgram, SparesFilesOneOutcome) {
 
 TEST_F(DiskProgram, NamesTheFilesThatAPowerLossChanged) {
   play("mkdir d;create d/a one;create b x;fsync b;fsync d/a;append d/a more;rename b c");
-  EXPECT_EQ(ask("lose"), "ok files=1 bytes=4 torn=0 entries=1 posix_only=0 unheld=0: d/a lost 4 bytes, rename of b to c undone");
-  EXPECT_EQ(ask("lose"), "ok files=0 bytes=0 torn=0 entries=0 posix_only=0 unheld=0");
+  EXPECT_THAT(ask("lose"), testing::MatchesRegex("ok files=1 bytes=4 torn=0 entries=1 posix_only=0 unheld=0 age=[0-9]+: d/a lost 4 bytes, rename of b to c undone"));
+  EXPECT_EQ(ask("lose"), "ok files=0 bytes=0 torn=0 entries=0 posix_only=0 unheld=0 age=1");
 }
 
 TEST_F(DiskProgram, CountsWhatOnlyStrictRulesUndo) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "targets/agent/disk/kept_copy.h"
 #include "targets/agent/files.h"
 
 namespace assay::agent {
@@ -17,7 +18,8 @@ constexpr const char* kNeverData[] = {
     "node.log",       "agent.log",      "client.log", "*.clock*",
     ".unsynced-*",    "/proc",          "/sys",       "/dev/shm/*faketime*",
     "/dev/shm/sem.*", "*/hsperfdata_*", "*.pid",      "sdk-output.jsonl",
-    "commands.log",   "diagnose.log",   "fetch.log",  ".daemon-*"};
+    "commands.log",   "diagnose.log",   "fetch.log",  ".daemon-*",
+    kKeptCopyFolder};
 
 std::vector<fs::path> files_written_by(pid_t process) {
   const fs::path proc = fs::path("/proc") / std::to_string(process);

@@ -377,10 +377,13 @@ LostAtPowerOff Unsynced::lose(std::optional<uint64_t> seed, const std::vector<Ha
     if (!strict_) commit(end);
   }
   LostAtPowerOff lost;
+  constexpr int64_t kUnknownAge = INT64_MAX;
+  int64_t oldest = 0;  // in calls of second_passed()
   const auto undone = uncommitted();
   const JournalPosition first = first_lost();
   for (auto& [inode, file] : files_) {
     const std::string name = label_of(file.fd());
+    const int64_t age = file.has_failed_blocks() ? kUnknownAge : file.age();
     const FileLoss loss =
         file.lose(seed && !spares(spared, name, FileHarm::kTorn) ? &rng : nullptr, first,
                   spares(spared, name, FileHarm::kZeros) ? Zeros::kAvoided : Zeros::kPossible);
@@ -388,6 +391,7 @@ LostAtPowerOff Unsynced::lose(std::optional<uint64_t> seed, const std::vector<Ha
     lost.bytes += loss.bytes;
     lost.files += loss.bytes > 0;
     lost.torn += loss.torn;
+    if (loss.bytes > 0) oldest = std::max(oldest, age);
     if (loss.bytes > 0 && !name.empty())
       lost.changes.insert(loss.zeros ? lost.changes.begin() : lost.changes.end(),
                           name + describe_loss(loss));
@@ -400,8 +404,10 @@ LostAtPowerOff Unsynced::lose(std::optional<uint64_t> seed, const std::vector<Ha
                                                              : "rename of " + at->from.label() + " to ";
     lost.changes.push_back(change + at->name.label() + " undone");
     undo(*at);
+    oldest = std::max<int64_t>(oldest, recent_seconds_.end() - std::ranges::lower_bound(recent_seconds_, at->position));
     ++lost.entries;
   }
+  if (oldest != kUnknownAge) lost.age = oldest + 1;
   entries_.clear();
   last_changes_.clear();
   buried_.clear();

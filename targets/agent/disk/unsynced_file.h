@@ -86,6 +86,7 @@ class UnsyncedFile {
   bool has_failed_blocks() const;
   size_t blocks() const { return blocks_.size(); }
   int grow_older() { return ++age_; }  // returns the number of such calls since the last sync
+  int age() const { return age_; }
   std::vector<JournalPosition> steps() const;  // that are not committed
   bool has_truncation() const;                 // among them
   // `lost` is the first position of the journal that does not survive.

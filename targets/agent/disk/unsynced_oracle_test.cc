@@ -249,7 +249,10 @@ TEST(UnsyncedOracle, DataAndNamesAreDurableAfterThirtySeconds) {
     for (int second = 0; second < waited; ++second) disk.unsynced.second_passed();
     call_model({Action::kAppend, "a", "", 0, "new"}, root, disk);
     disk.unsynced.second_passed();
-    disk.unsynced.lose(std::nullopt);
+    const int64_t age = disk.unsynced.lose(std::nullopt).age;
+    if (waited < 30) {
+      EXPECT_EQ(age, waited + 2);
+    }
     EXPECT_EQ(files_in(root), waited < 30 ? Files() : Files({{"a", "old"}}));
   }
 }
