@@ -148,8 +148,10 @@ class Handler : public nlohmann::json_sax<nlohmann::json> {
     error_.column = std::min(position, text_.size() + 1);
     const size_t start = std::max(next_token(), error_.column - std::min(error_.column, kMost));
     error_.expected = "JSON";
-    error_.found = std::string(detail.substr(0, detail.find("; last read"))) + " in " +
-                   quoted(text_.substr(start, error_.column - start));
+    error_.found = detail.substr(0, detail.find("; last read"));
+    // A string may be a password.
+    if (!detail.starts_with("invalid string"))
+      error_.found += " in " + quoted(text_.substr(start, error_.column - start));
     return false;
   }
 

@@ -367,10 +367,10 @@ TEST(HistoryIo, ErrorsNameLineAndColumn) {
       {R"({"process":tru3})", R"(15: expected JSON, found invalid literal in "tru3")"},
       {R"({'process':0})", R"(2: expected JSON, found invalid literal in "'")"},
       {"{\"process\":\"\xff\"}",
-       "13: expected JSON, found invalid string: ill-formed UTF-8 byte in \"\\\"\xef\xbf\xbd\""},
+       "13: expected JSON, found invalid string: ill-formed UTF-8 byte"},
       {"{\"f\":\"a\tb\"}",
        "8: expected JSON, found invalid string: control character U+0009 (HT) must be escaped to "
-       "\\u0009 or \\t in \"\\\"a\\t\""},
+       "\\u0009 or \\t"},
       {"\xef\xbb\xbf\xef\xbb\xbf{}", "1: expected JSON, found a byte order mark"},
       {"\x1f\x8b\x08",
        "1: expected valid gzip data, found the end of the data at byte 4 of the compressed file"},
