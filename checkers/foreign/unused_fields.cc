@@ -173,6 +173,11 @@ Result<void> confirm_unused_fields(History& history, Safety safety,
       const TriedReading other = ++tried > doubts::kReadingsTriedMax || budget.exhausted()
                                      ? TriedReading{.ran_out = true}
                                      : try_reading(read_again(entry, order), budget, checkers);
+      if (other.ran_out && is_likely)
+        return input_error(
+            fmt::format("expected {} or --map {:.80?}, found a field that may change the verdict, "
+                        "and too little time or memory to try both",
+                        option, fmt::format("ignore={}", field.text())));
       if (other.ran_out) warn_of_unsettled(history, option);
       if (other.safety == Safety::kUnknown || (other.safety == Safety::kInvalid) == is_invalid)
         continue;

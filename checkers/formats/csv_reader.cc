@@ -291,10 +291,10 @@ std::optional<char> csv_separator(std::string_view line) {
   return std::nullopt;
 }
 
-bool has_csv_header(std::string_view head) {
+bool has_csv_header(std::string_view head, const RecordMapping& mapping) {
   for (size_t lines = 0; lines <= kTitleLinesMax && !head.empty(); ++lines) {
     const std::string_view line = head.substr(0, head.find('\n'));
-    if (header_separator(RecordMapping::built_in(), line.substr(0, line.find('\r')))) return true;
+    if (header_separator(mapping, line.substr(0, line.find('\r')))) return true;
     head.remove_prefix(std::min(head.size(), line.size() + 1));
   }
   return false;

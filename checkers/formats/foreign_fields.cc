@@ -10,7 +10,8 @@
 #include "checkers/formats/elle_forms.h"
 #include "checkers/formats/history_io_fields.h"
 #include "checkers/formats/independent_keys.h"
-#include "checkers/formats/record_fields.h"
+#include "checkers/formats/record_conditions.h"
+#include "checkers/formats/time_units.h"
 #include "checkers/formats/timestamp.h"
 #include "checkers/history/time_order.h"
 
@@ -51,19 +52,6 @@ bool means_never(const Value& time) {
 bool has_result_of_its_own(const Value& f) {
   return f.is_string() && (is_read_name(f.as_symbol()) || f == Value("generate") ||
                            f == Value("dequeue") || f == Value("drain"));
-}
-
-// The words for an outcome that need no mapping. "error" and false do not say whether the operation
-// may have happened.
-std::optional<OpType> outcome_named(const Value& word) {
-  static const std::pair<Value, OpType> kWords[] = {
-      {"ok", OpType::kOk},         {"success", OpType::kOk},  {true, OpType::kOk},
-      {"invoke", OpType::kInvoke}, {"fail", OpType::kFail},   {"info", OpType::kInfo},
-      {"unknown", OpType::kInfo},  {"timeout", OpType::kInfo}};
-  for (const auto& [known, type] : kWords)
-    if (word == known) return type;
-  const Value plain = in_plain_words(word);
-  return plain == word ? std::nullopt : outcome_named(plain);
 }
 
 bool is_count(const Value& number) { return number.is_int() && number.as_int() >= 0; }
@@ -169,17 +157,12 @@ std::optional<JsonError> ForeignFields::read_whole(const JsonColumns& columns,
   if (record_.surplus()) return record_.surplus();
   // Go leaves out a time of 0. An earlier call only allows more orders.
   static const Value kZero(0);
-  const Value& called = record_.find(kCall) != nullptr ? record_[kCall] : kZero;
+  Value called = record_.find(kCall) != nullptr ? record_[kCall] : kZero;
   if (called.is_null()) return JsonError{1, "a call time", "none"};
   has_return_field_ =
       has_return_field_ || record_.find(kReturn) != nullptr || record_.find(kDuration) != nullptr;
   Value returned = record_[kReturn];
-  if (returned.is_null() && !record_[kDuration].is_null()) {
-    returned = sum_of(called, record_[kDuration]);
-    if (returned.is_null())
-      return JsonError{1, "numbers as the call time and the duration",
-                       record_[kDuration].to_json()};
-  }
+  if (auto wrong = take_times(called, returned)) return wrong;
   if (means_never(returned)) {
     // Porcupine passes the output of such a call to the model like any other.
     const bool returns_last = options_.read_for == ReadFor::kProgramWithWholeCalls &&
@@ -190,6 +173,7 @@ std::optional<JsonError> ForeignFields::read_whole(const JsonColumns& columns,
   lines.resize(lines.size() + 2);
   if (auto wrong = take_outcome(call, !returned.is_null(), answer, lines.back().spelling))
     return wrong;
+  if (answer.type == OpType::kInfo && returned == kZero) returned = {};  // Go's unset integer
   if (returned.is_null() && answer.type != OpType::kInfo)
     return JsonError{1, "a return time", has_return_field_ ? "none" : "none" + record_.advice()};
   if (auto wrong = take_result(call, answer)) return wrong;
@@ -197,6 +181,48 @@ std::optional<JsonError> ForeignFields::read_whole(const JsonColumns& columns,
   if (auto wrong = make_line(call, {.value = call.argument}, called, columns, lines.end()[-2]))
     return wrong;
   return make_line(call, answer, returned, columns, lines.back());
+}
+
+// A call and its return are of one clock, so the unit of either is that of both. A duration may
+// have another.
+std::optional<JsonError> ForeignFields::take_times(Value& called, Value& returned) {
+  using enum FieldRole;
+  std::optional<Nanos> unit =
+      record_.unit_of(kCall) ? record_.unit_of(kCall) : record_.unit_of(kReturn);
+  if (auto wrong = convert_time(called, unit)) return wrong;
+  if (!returned.is_null())
+    return convert_time(returned, record_.unit_of(kReturn) ? record_.unit_of(kReturn) : unit);
+  Value duration = record_[kDuration];
+  if (duration.is_null()) return std::nullopt;
+  if (const auto own = record_.unit_of(kDuration)) {
+    if (LineSpelling ignored; called.is_string() && parse_timestamp(called.as_text())) {
+      read_time(called, ignored);
+    } else if (!unit && record_.find(kCall) != nullptr) {
+      return JsonError{1,
+                       fmt::format("a unit for {:.60?}, because {:.60?} has one",
+                                   record_.path_of(kCall), record_.path_of(kDuration)),
+                       fmt::format("none; add --map call={:.60}:UNIT, with ns, us, ms or s",
+                                   record_.path_of(kCall))};
+    }
+    unit = own;
+  }
+  if (auto wrong = convert_time(duration, unit)) return wrong;
+  returned = sum_of(called, duration);
+  if (!returned.is_null()) return std::nullopt;
+  return JsonError{1, "numbers as the call time and the duration", record_[kDuration].to_json()};
+}
+
+std::optional<JsonError> ForeignFields::convert_time(Value& time, std::optional<Nanos> unit) {
+  constexpr int64_t kThreeYears = 100'000'000'000'000'000;  // a later time is a date
+  if (!unit || time.is_null() || means_never(time)) return std::nullopt;
+  const Value converted = in_nanoseconds(time, *unit);
+  if (converted.is_null())
+    return JsonError{
+        1, fmt::format("a time that counts units of {}, as its field says", format_duration(*unit)),
+        time.to_json() + "; give another as in --map call=FIELD:ns"};
+  time = converted;
+  has_timestamps_ |= time.is_int() && time.as_int() > kThreeYears;
+  return std::nullopt;
 }
 
 // A return may leave out all that its call has said.
@@ -207,7 +233,21 @@ std::optional<JsonError> ForeignFields::read_event(const JsonColumns& columns, F
   const Value& id = record_[record_.find(kId) != nullptr ? kId : kProcess];
   const std::string pair = id.normalized().to_json();
   const auto open = open_calls_.find(pair);
-  const bool invokes = record_.holds(kInvoke) || outcome_named(record_[kType]) == OpType::kInvoke;
+  const bool invokes = RecordConditions(record_, record_[kName]).holding(kInvoke) != nullptr ||
+                       outcome_named(record_[kType]) == OpType::kInvoke;
+  Value time = record_[kTime];
+  if (auto wrong = convert_time(time, record_.unit_of(kTime))) return wrong;
+  if (is_client && !invokes && !has_invocations_ && has_steps()) {
+    Call call;  // Elle's transactions need no invocations
+    Answer answer;
+    record_.use({kCall, kReturn, kDuration});
+    if (auto wrong = take_call(call)) return wrong;
+    if (auto wrong = take_outcome(call, true, answer, line.spelling)) return wrong;
+    if (auto wrong = take_result(call, answer)) return wrong;
+    line.spelling.has_process = record_.find(kProcess) != nullptr;
+    return make_line(call, answer, time, columns, line);
+  }
+  has_invocations_ |= is_client && invokes;
   if (id.is_null() || (is_client && !invokes && open == open_calls_.end()))
     return JsonError{
         1, "a call time, or an earlier call with the same id or process",
@@ -227,13 +267,13 @@ std::optional<JsonError> ForeignFields::read_event(const JsonColumns& columns, F
     if (!is_client) {
       event.type =
           invokes ? OpType::kInvoke : outcome_named(record_[kType]).value_or(OpType::kInfo);
-      return make_line(call, event, record_[kTime], columns, line);
+      return make_line(call, event, time, columns, line);
     }
     // A client that has given up on a call goes on as another process.
     if (busy_processes_.contains(call.process.to_json()))
       call.process =
           fmt::format("{}, call {}", key_named(call.process).text(), key_named(id).text());
-    if (auto wrong = make_line(call, event, record_[kTime], columns, line)) return wrong;
+    if (auto wrong = make_line(call, event, time, columns, line)) return wrong;
     busy_processes_.insert(call.process.to_json());
     open_calls_.emplace(pair, std::move(call));
     return std::nullopt;
@@ -249,10 +289,15 @@ std::optional<JsonError> ForeignFields::read_event(const JsonColumns& columns, F
   } else if (auto wrong = take_result(call, answer)) {
     return wrong;
   }
-  if (auto wrong = make_line(call, answer, record_[kTime], columns, line)) return wrong;
+  if (auto wrong = make_line(call, answer, time, columns, line)) return wrong;
   busy_processes_.erase(call.process.to_json());
   open_calls_.erase(open);
   return std::nullopt;
+}
+
+bool ForeignFields::has_steps() const {
+  return !is_for_program() && (looks_like_steps(record_[FieldRole::kValue]) ||
+                               looks_like_steps(record_[FieldRole::kOutput]));
 }
 
 std::optional<JsonError> ForeignFields::take_call(Call& call) {
@@ -268,6 +313,8 @@ std::optional<JsonError> ForeignFields::take_call(Call& call) {
                                                  record_.path_of(kName)))};
   if (!record_[kName].is_null()) {
     call.name = name_of(record_[kName]);
+  } else if (has_steps()) {
+    call.name.f = f::txn;
   } else if (is_for_program() &&
              (record_[kInput].is_object() || record_.path_of(kInput) == "Input")) {
     call.name.f = kNameless;  // a structure can say which operation it is
@@ -300,24 +347,34 @@ std::optional<JsonError> ForeignFields::take_outcome(const Call& call, bool has_
   const RecordMapping& mapping = record_.mapping();
   const Value& word = record_[kType];
   std::optional<OpType> type = word.is_null() ? std::nullopt : outcome_named(word);
-  if (mapping.is_given()) {
-    // One field may tell a call from a return, and nothing else.
-    if (!type && mapping.gives(kInvoke) && in_plain_words(word) == Value("return"))
-      type = OpType::kOk;
-    for (const auto& [condition, its] :
-         {std::pair{kOk, OpType::kOk}, {kInfo, OpType::kInfo}, {kFail, OpType::kFail}})
-      if (record_.holds(condition)) type = its;
-    if (!type && has_returned && (call.name.has_result || is_for_program()) &&
-        record_.holds(kAbsent, true))
-      type = OpType::kOk;
+  // One field may tell a call from a return, and nothing else.
+  if (!type && mapping.gives(kInvoke) && in_plain_words(word) == Value("return"))
+    type = OpType::kOk;
+  const RecordConditions conditions(record_, call.name.f);
+  const bool can_find_nothing = has_returned && (call.name.has_result || is_for_program());
+  if (const TestedField* decided = conditions.deciding(can_find_nothing)) {
+    const FieldRole said = decided->rule->role;
+    type = said == kFail ? OpType::kFail : said == kInfo ? OpType::kInfo : OpType::kOk;
+    if (call.name.has_result && type != OpType::kOk) discarding_rule_ = decided->rule;
+  } else if (const TestedField* other = conditions.unnamed_word(can_find_nothing);
+             other != nullptr && !type && has_returned) {
+    return JsonError{
+        1,
+        fmt::format(
+            R"x("ok", "fail" (had no effect) or "info" (may have had one) for each word in {:.60?})x",
+            other->path),
+        fmt::format("{:.60} in a {}", other->value->to_json(), key_named(call.name.f).text()) +
+            record_.advice(
+                fmt::format("OUTCOME={}:{}", other->path, key_named(*other->value).text()))};
   }
   if (!type && word.is_null() && !has_returned) type = OpType::kInfo;
-  if (!type && word.is_null() && !is_set(record_[kError]) && !mapping.gives(kOk)) {
+  if (!type && word.is_null() && !is_set(record_[kError]) && !conditions.gives(kOk)) {
     type = OpType::kOk;
     spelling.is_assumed_ok = assumes_outcomes_ = true;
   }
   if (type && type != OpType::kInvoke) {
     answer.type = *type;
+    keeps_a_read_ |= call.name.has_result && type == OpType::kOk;
     return std::nullopt;
   }
   const FieldRole telling = word.is_null() ? kError : kType;
@@ -339,10 +396,12 @@ std::optional<JsonError> ForeignFields::take_outcome(const Call& call, bool has_
 // "value" stands for what has no field of its own.
 std::optional<JsonError> ForeignFields::take_result(const Call& call, Answer& answer) {
   using enum FieldRole;
-  static const Value kTxn(f::txn), kCas(f::cas), kAcquire("acquire"), kEmpty("");
+  static const Value kTxn(f::txn), kCas(f::cas), kAcquire("acquire"), kEmpty(""), kFalse(false),
+      kDelete(f::delete_), kDel("del");
   const Value *output = record_.find(kOutput), *value = record_.find(kValue);
   const Value& f = call.name.f;
-  const bool is_absent = record_.mapping().gives(kAbsent) && record_.holds(kAbsent);
+  const TestedField* absent = RecordConditions(record_, f).holding(kAbsent);
+  const bool is_absent = absent != nullptr;
   if (is_for_program() || f == kTxn) {
     answer.value = is_absent && is_for_program() ? Value() : first_of(output, value);
     if (!answer.value && !is_for_program()) answer.value = call.argument;
@@ -359,6 +418,12 @@ std::optional<JsonError> ForeignFields::take_result(const Call& call, Answer& an
                          record_.advice(fmt::format("type={}", record_.path_of(kOutput)))};
   }
   answer.value = call.argument;
+  if (is_absent && absent->value != nullptr && answer.type == OpType::kOk &&
+      (f == kDelete || f == kDel))
+    return JsonError{1, fmt::format("--map {:.80?} to hold only for reads", absent->rule->text),
+                     "a delete, whose answer no built-in model checks; to ignore it, name the "
+                     "reads as in absent@get=..."};
+  if (record_.has_false_output() && output != nullptr && !is_set(*output)) output = &kFalse;
   if (answer.type != OpType::kOk || output == nullptr || output->is_null() || *output == kEmpty ||
       (*output == Value(0) && f != kCas && f != kAcquire))
     return std::nullopt;

@@ -23,6 +23,7 @@
 namespace assay {
 
 class RecordFields;  // record_fields.h
+struct MappingRule;
 
 struct ForeignLine {
   Op op;
@@ -53,6 +54,10 @@ class ForeignFields {
   bool has_nested_fields() const;
   bool has_timestamps() const { return has_timestamps_; }
   bool has_return_field() const { return has_return_field_; }  // in some whole operation
+  // A condition that discarded a read, if no read is left.
+  const MappingRule* rule_against_all_reads() const {
+    return keeps_a_read_ ? nullptr : discarding_rule_;
+  }
   // Which number each named process got; empty if all were numbers.
   std::string process_legend() const;
   void describe(ReadingNotes& notes) const;
@@ -78,6 +83,9 @@ class ForeignFields {
                                         std::vector<ForeignLine>& lines);
   std::optional<JsonError> read_whole(const JsonColumns& columns, std::vector<ForeignLine>& lines);
   std::optional<JsonError> read_event(const JsonColumns& columns, ForeignLine& line);
+  std::optional<JsonError> take_times(Value& called, Value& returned);
+  std::optional<JsonError> convert_time(Value& time, std::optional<Nanos> unit);
+  bool has_steps() const;  // the record is a transaction
   std::optional<JsonError> take_call(Call& call);
   Name name_of(const Value& f);
   std::optional<JsonError> take_outcome(const Call& call, bool has_returned, Answer& answer,
@@ -106,6 +114,8 @@ class ForeignFields {
   int64_t largest_plain_process_ = -1;  // before the first name
   int64_t next_process_ = 0;
   int64_t calls_ = 0;
+  const MappingRule* discarding_rule_ = nullptr;
+  bool keeps_a_read_ = false, has_invocations_ = false;
   bool has_timestamps_ = false;
   bool has_return_field_ = false;
   bool assumes_outcomes_ = false;

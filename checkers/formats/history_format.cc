@@ -80,7 +80,7 @@ std::string wrapped_list(std::string_view head) {
   return "";
 }
 
-HistoryFormat format_that_fits(std::string_view head) {
+HistoryFormat format_that_fits(std::string_view head, const RecordMapping& mapping) {
   if (head.starts_with(kEdnMark)) return HistoryFormat::kEdn;
   const std::string_view text = without_blanks(head);
   const std::string_view body = without_comment_lines(text);
@@ -96,7 +96,7 @@ HistoryFormat format_that_fits(std::string_view head) {
     return is_row || is_spread ? HistoryFormat::kJson : HistoryFormat::kJsonl;
   }
   if (starts_with_columns(text)) return HistoryFormat::kPorcupineEtcd;
-  if (has_csv_header(head)) return HistoryFormat::kCsv;
+  if (has_csv_header(head, mapping)) return HistoryFormat::kCsv;
   if (text[0] == ';' || text[0] == '#' || text[0] == '(') return HistoryFormat::kEdn;
   if (is_row && (form.starts_with('#') || form.starts_with(']'))) return HistoryFormat::kEdn;
   if (is_row && form.starts_with('[')) return HistoryFormat::kJson;

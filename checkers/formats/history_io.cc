@@ -77,7 +77,7 @@ Result<History> read_from(std::unique_ptr<ByteSource> packed, const std::string&
   }
   const HistoryFormat format =
       mapping->gives(FieldRole::kRecords)       ? HistoryFormat::kJson
-      : options.format == HistoryFormat::kGuess ? format_that_fits(*head)
+      : options.format == HistoryFormat::kGuess ? format_that_fits(*head, *mapping)
                                                 : options.format;
   if (format == HistoryFormat::kGuess)
     return input_error(name + ":1:1: expected JSON Lines, a JSON array, CSV with a row of field "
@@ -87,7 +87,7 @@ Result<History> read_from(std::unique_ptr<ByteSource> packed, const std::string&
   // A record may have a list of objects too, but then it says what it is first.
   const std::string_view before = std::string_view(*head).substr(0, head->find('['));
   const bool is_wrapped = !list.empty() && mapping->role_of(list) == FieldRole::kNone &&
-                          before.find("\"f\"") == before.npos && before.find("\"format\"") == before.npos;
+                          before.find("\"f\"") == before.npos && before.find("\"assay-history\"") == before.npos;
   const std::unique_ptr<ByteSource> whole = put_back(std::move(*head), std::move(*source));
   Result<History> history = std::ranges::find(kFormats, format, &FormatInfo::format)->reader(*whole, name, options);
   if (history || !is_wrapped || history.error().fault != Fault::kInput) return history;
@@ -115,12 +115,17 @@ Result<History> read_history(const std::string& path, const ReadOptions& options
   const std::string name = path == "-" ? "<stdin>" : path;
   if (std::error_code ignored; path != "-" && std::filesystem::is_regular_file(path, ignored))
     return read_from(std::move(*source), name, options);
-  constexpr size_t kKeptBytesMax = 1 << 20;
-  Result<std::string> text = read_head(**source, kKeptBytesMax);
-  if (!text) return text.error();
-  if (text->size() == kKeptBytesMax) return read_from(put_back(std::move(*text), std::move(*source)), name, options);
-  Result<History> history = parse_history(*text, name, options);
-  if (history && history->header().reading) history->header().reading->text = std::move(*text);
+  // A doubt about a field is settled by reading the text again.
+  constexpr size_t kKeptBytesMax = 64 << 20, kPartBytes = 1 << 20;
+  std::string text;
+  for (size_t full = 0; text.size() == full; full += kPartBytes) {
+    if (full == kKeptBytesMax) return read_from(put_back(std::move(text), std::move(*source)), name, options);
+    const Result<std::string> part = read_head(**source, kPartBytes);
+    if (!part) return part.error();
+    text += *part;
+  }
+  Result<History> history = parse_history(text, name, options);
+  if (history && history->header().reading) history->header().reading->text = std::move(text);
   return history;
 }
 

@@ -7,6 +7,7 @@
 #include "checkers/base/byte_source.h"
 #include "checkers/formats/history_collector.h"
 #include "checkers/formats/line_feed.h"
+#include "checkers/formats/record_mapping.h"
 #include "checkers/history/history_io.h"
 
 namespace assay {
@@ -22,7 +23,7 @@ Result<History> read_porcupine_etcd(ByteSource& source, const std::string& name,
                                     const ReadOptions& options);
 
 // By the first bytes of a text; kGuess if it is in none of the formats.
-HistoryFormat format_that_fits(std::string_view head);
+HistoryFormat format_that_fits(std::string_view head, const RecordMapping& mapping = RecordMapping::built_in());
 // The path of a list of objects, in the object with which a text begins; empty if there is none.
 std::string wrapped_list(std::string_view head);
 
@@ -32,7 +33,7 @@ bool starts_with_columns(std::string_view line);
 // The separator of a line that looks like the field names of a CSV file.
 std::optional<char> csv_separator(std::string_view line);
 // Whether one of the first lines is such a row, with names that Assay knows.
-bool has_csv_header(std::string_view head);
+bool has_csv_header(std::string_view head, const RecordMapping& mapping);
 
 // Porcupine's key-value histories show an absent key as "", and never as nil.
 bool is_porcupine_kv(const History& history);

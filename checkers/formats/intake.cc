@@ -255,6 +255,11 @@ Result<void> Intake::check_mapping(Place end) {
   for (const MappingRule& rule : fields_.fields().unmet_rules())
     collector_.warn(
         fmt::format("no record has false for --map {:?}; a missing field is null", rule.text));
+  if (const MappingRule* rule = fields_.rule_against_all_reads())
+    return collector_.error(end,
+                            fmt::format("expected a read to check, found that --map {:.80?} leaves "
+                                        "none; limit it to other operations, as in {}@cas=...",
+                                        rule->text, to_string(rule->role)));
   if (shape_ != Shape::kOperations || fields_.has_return_field()) return {};
   return collector_.error(end, R"(expected a field "return" or "end" in some record, found none)" +
                                    fields_.fields().advice());

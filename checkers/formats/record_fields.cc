@@ -1,10 +1,12 @@
 #include "checkers/formats/record_fields.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "checkers/base/formatting.h"
 #include "checkers/formats/foreign_fields.h"
 #include "checkers/formats/history_io_fields.h"
+#include "checkers/formats/time_units.h"
 #include "checkers/formats/timestamp.h"
 
 namespace assay {
@@ -22,6 +24,13 @@ bool could_be_time(const Value& value) {
          (value.is_string() && parse_timestamp(value.as_text()));
 }
 
+// Go writes a zero value into each field that an operation does not use, and false is seldom data.
+int emptiness(const Value& value) {
+  if (is_set(value)) return 0;
+  if (value.is_null()) return 3;
+  return value.is_bool() ? 2 : 1;
+}
+
 }  // namespace
 
 bool is_known_operation(Symbol name) {
@@ -29,9 +38,10 @@ bool is_known_operation(Symbol name) {
 }
 
 RecordFields::RecordFields(RecordMapping mapping, ReadFor reader)
-    : mapping_(std::move(mapping)),
-      reader_(reader),
-      tested_(std::ranges::count(mapping_.rules(), true, &MappingRule::is_given)) {}
+    : mapping_(std::move(mapping)), reader_(reader) {
+  for (const MappingRule& rule : mapping_.rules())
+    if (rule.is_given) tested_.push_back({.rule = &rule});
+}
 
 RecordFields::Field& RecordFields::field(Field& parent, Symbol name) {
   Field*& known = parent.inside[name];
@@ -42,6 +52,8 @@ RecordFields::Field& RecordFields::field(Field& parent, Symbol name) {
   const std::vector<MappingRule>& rules = mapping_.rules();
   if (const MappingRule* rule = mapping_.rule_for(one.path)) {
     one.role = rule->role;
+    one.alternative = rule->alternative_for(one.path).value_or(0);
+    if (is_time(one.role)) one.unit = rule->unit ? rule->unit : unit_named_in(one.path);
     if (one.role == FieldRole::kName && rule->paths.front().ends_with('*')) one.own_name = name;
     // Of two fields with one role, the one with our own name counts.
     one.rule = 2 * (rule - rules.data()) + (plain_word(name.text()) == to_string(one.role) ? 0 : 1);
@@ -80,9 +92,9 @@ void RecordFields::sort(const Value::Object& members) {
   ++records_;
   found_.fill({});
   input_ = output_ = {};
-  std::ranges::fill(tested_, &kNoValue);
+  for (TestedField& tested : tested_) tested = {.rule = tested.rule};
   rest_.clear();
-  has_side_fields_ = false;
+  has_side_fields_ = has_false_output_ = false;
   surplus_.reset();
   for (size_t i = 0; i < members.size(); ++i)
     take(top_, field_at(top_, i, members[i].first), members[i].second, Depth::kTop);
@@ -109,7 +121,11 @@ void RecordFields::take_all(Field& parent, const Value& value, Depth depth) {
 void RecordFields::take(Field& parent, Field& one, const Value& value, Depth depth) {
   note(one, value);
   for (const size_t rule : one.conditions) {
-    if (!value.is_null()) tested_[rule] = &value;
+    // Of alternatives, any can make it hold.
+    if (TestedField& tested = tested_[rule];
+        !value.is_null() && (tested.value == nullptr ||
+                             (!tested.holds() && (tested.rule->holds(value) || is_set(value)))))
+      tested = {tested.rule, &value, one.path};
     one.was_false |= value == Value(false);
   }
   if (one.container != FieldRole::kNone && !value.is_scalar()) {
@@ -145,10 +161,13 @@ void RecordFields::take_role(Field& one, const Value& value, Depth depth) {
       (depth == Depth::kCopied && !is_given && (!is_name_or_key || found.value != nullptr)))
     return void(one.is_used |= one.role != FieldRole::kIgnore || !is_given);
   has_nested_name_ |= one.role == FieldRole::kName && one.name.text().size() != one.path.size();
+  has_false_output_ |= one.role == FieldRole::kOutput && value == Value(false);
   if (found.value == nullptr) return void(found = {&value, &one});
   if (is_given) {  // of alternatives, the first that has a value
     one.is_used = found.field->is_used = true;
-    if (!is_set(*found.value) && (is_set(value) || found.value->is_null())) found = {&value, &one};
+    if (std::tuple(emptiness(value), one.rule / 2, one.alternative) <
+        std::tuple(emptiness(*found.value), found.field->rule / 2, found.field->alternative))
+      found = {&value, &one};
     return;
   }
   Found second{&value, &one};
@@ -213,13 +232,9 @@ std::string_view RecordFields::path_of(FieldRole role) const {
   return one == nullptr ? std::string_view() : one->path;
 }
 
-bool RecordFields::holds(FieldRole condition, bool only_if_present) const {
-  for (size_t i = 0; i < tested_.size(); ++i)
-    if (const MappingRule& rule = mapping_.rules()[i];
-        rule.role == condition && !(only_if_present && tested_[i]->is_null()) &&
-        rule.holds(*tested_[i]))
-      return true;
-  return false;
+std::optional<Nanos> RecordFields::unit_of(FieldRole time) const {
+  const Field* one = found_[static_cast<size_t>(time)].field;
+  return one == nullptr ? std::nullopt : one->unit;
 }
 
 void RecordFields::use(std::initializer_list<FieldRole> except) {

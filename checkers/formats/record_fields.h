@@ -15,6 +15,15 @@
 
 namespace assay {
 
+// What a record has in the field that a condition of the user's mapping looks at.
+struct TestedField {
+  const MappingRule* rule = nullptr;
+  const Value* value = nullptr;  // not null; nullptr: the record has none
+  std::string_view path;
+
+  bool holds() const { return rule->holds(value == nullptr ? Value() : *value); }
+};
+
 class RecordFields {
  public:
   RecordFields(RecordMapping mapping, ReadFor reader);
@@ -25,9 +34,11 @@ class RecordFields {
   // What follows is about this record, which must outlive the questions.
   void sort(const Value::Object& members);
   const Value* find(FieldRole role) const { return found_[static_cast<size_t>(role)].value; }
-  const Value& operator[](FieldRole role) const;   // null if it is missing
-  std::string_view path_of(FieldRole role) const;  // empty if it is missing
-  bool holds(FieldRole condition, bool only_if_present = false) const;
+  const Value& operator[](FieldRole role) const;       // null if it is missing
+  std::string_view path_of(FieldRole role) const;      // empty if it is missing
+  std::optional<Nanos> unit_of(FieldRole time) const;  // by the mapping, or the field's name
+  bool has_false_output() const { return has_false_output_; }         // in any of its alternatives
+  const std::vector<TestedField>& tested() const { return tested_; }  // by rule of the user
   const Value::Object& rest() const { return rest_; }        // without a role, and not null
   bool has_side_fields() const { return has_side_fields_; }  // such as "node", in the rest
   // A field that would be ignored although it has a meaning: the second one with a role, or an
@@ -51,7 +62,9 @@ class RecordFields {
     Symbol name, extra_name;
     std::string path;
     FieldRole role = FieldRole::kNone;
-    size_t rule = 0;                         // of the role; an earlier one takes precedence
+    size_t rule = 0;         // of the role; an earlier one takes precedence
+    size_t alternative = 0;  // in that rule
+    std::optional<Nanos> unit;
     std::vector<size_t> conditions;          // rules that look at it
     FieldRole container = FieldRole::kNone;  // kInput or kOutput, if it has such a name
     bool is_entered = false;                 // by the user's mapping
@@ -89,9 +102,9 @@ class RecordFields {
   size_t records_ = 0;
   std::array<Found, kFieldRoles> found_;
   Found input_, output_;
-  std::vector<const Value*> tested_;  // by rule of the user
+  std::vector<TestedField> tested_;
   Value::Object rest_;
-  bool has_side_fields_ = false;
+  bool has_side_fields_ = false, has_false_output_ = false;
   std::optional<JsonError> surplus_;
 };
 

@@ -5,6 +5,7 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/text_encoding.h"
+#include "checkers/formats/time_units.h"
 
 namespace assay {
 namespace {
@@ -66,6 +67,23 @@ std::vector<std::string> paths_of(std::string_view text) {
   return paths;
 }
 
+// "|" joins the names of one step, but "a.b|c.d" may as well mean two whole paths.
+std::vector<std::string> alternatives_in(std::string_view text) {
+  std::vector<std::string> paths = paths_of(text);
+  const std::vector<std::string_view> whole = pieces(text, '|');
+  const auto has_dot = [](std::string_view one) { return one.find('.') != std::string_view::npos; };
+  if (paths.empty() || whole.size() == 1 || !std::ranges::all_of(whole, has_dot)) return paths;
+  for (auto one = whole.rbegin(); one != whole.rend(); ++one)
+    paths.insert(paths.begin(), plain_word(*one));
+  return paths;
+}
+
+std::vector<std::string> words_in(std::string_view text) {
+  std::vector<std::string> words;
+  for (const std::string_view word : pieces(text, '|')) words.push_back(plain_word(word));
+  return words;
+}
+
 // How many steps the pattern has after those that the path matches; negative if it does not.
 ptrdiff_t steps_beyond(std::string_view pattern, std::string_view path) {
   if (pattern.find('.') == std::string_view::npos && pattern != "*")
@@ -82,19 +100,26 @@ Result<MappingRule> rule_of(std::string_view entry) {
   };
   const size_t sign = entry.find('=');
   if (sign == std::string_view::npos) return wrong("ROLE=FIELD, such as key=partition");
-  const auto* name = std::ranges::find(kRoleNames, trimmed(entry.substr(0, sign)));
+  const std::string_view head = trimmed(entry.substr(0, sign));
+  const size_t limit = head.find('@');
+  const auto* name = std::ranges::find(kRoleNames, trimmed(head.substr(0, limit)));
   if (name == kRoleNames.end())
     return wrong(fmt::format("one of {} before \"=\"", fmt::join(kRoleNames, ", ")));
   MappingRule rule{.role = static_cast<FieldRole>(name - kRoleNames.begin())};
-  std::string_view path = trimmed(entry.substr(sign + 1));
-  rule.text = fmt::format("{}={}", *name, path);
-  if (const size_t colon = path.find(':', 1);
-      colon != std::string_view::npos && is_condition(rule.role)) {
-    for (const std::string_view word : pieces(path.substr(colon + 1), '|'))
-      rule.words.push_back(plain_word(word));
-    path = path.substr(0, colon);
+  if (limit != std::string_view::npos) {
+    rule.operations = words_in(head.substr(limit + 1));
+    if (!is_condition(rule.role) || rule.role == FieldRole::kInvoke ||
+        std::ranges::count(rule.operations, "") > 0)
+      return wrong(R"(ok, fail, info or absent before "@", and an operation after it)");
   }
-  rule.paths = paths_of(path);
+  std::string_view path = trimmed(entry.substr(sign + 1));
+  rule.text = fmt::format("{}={}", head, path);
+  if (const size_t colon = path.find(':', 1); colon != std::string_view::npos) {
+    if (is_condition(rule.role)) rule.words = words_in(path.substr(colon + 1));
+    if (is_time(rule.role)) rule.unit = unit_named_in(path.substr(colon + 1));
+    if (is_condition(rule.role) || rule.unit) path = path.substr(0, colon);
+  }
+  rule.paths = alternatives_in(path);
   if (rule.paths.empty())
     return wrong(fmt::format("a field, with at most {} alternatives, after \"=\"", kPathsMax));
   return rule;
@@ -145,7 +170,7 @@ bool is_set(const Value& value) {
   return !value.is_null() && value != Value(false) && value != Value(0);
 }
 
-bool MappingRule::matches(std::string_view path) const {
+std::optional<size_t> MappingRule::alternative_for(std::string_view path) const {
   std::string word = plain_word(path);
   if (!is_given) std::erase_if(word, [](char c) { return c == '_' || c == '-' || c == ' '; });
   if (!is_given && (role == FieldRole::kCall || role == FieldRole::kReturn)) {
@@ -153,8 +178,15 @@ bool MappingRule::matches(std::string_view path) const {
     for (const std::string_view ending : {"ns", "us", "ms", "ts", "at", "time"})
       if (word.ends_with(ending)) word.resize(word.size() - ending.size());
   }
-  return std::ranges::any_of(paths,
-                             [&](const std::string& one) { return steps_beyond(one, word) == 0; });
+  for (size_t i = 0; i < paths.size(); ++i)
+    if (steps_beyond(paths[i], word) == 0) return i;
+  return std::nullopt;
+}
+
+bool MappingRule::applies_to(const Value& operation) const {
+  return operations.empty() ||
+         std::ranges::count(operations, operation.is_string() ? plain_word(operation.as_text())
+                                                              : operation.to_json()) > 0;
 }
 
 bool MappingRule::leads_into(std::string_view path) const {

@@ -1,17 +1,19 @@
 // What the fields of another tool's records mean. The names that Assay knows are a mapping like the
 // user's, which comes first and replaces them role by role.
 //
-// A mapping is a list of entries, separated by commas or line breaks: ROLE=FIELD, or
-// CONDITION=FIELD:WORD. Dots lead into objects and lists, "*" stands for any name, and "|"
-// separates alternatives.
+// A mapping is a list of entries, separated by commas or line breaks: ROLE=FIELD, TIME=FIELD:UNIT
+// or CONDITION@OPERATION=FIELD:WORD. Dots lead into objects and lists, "*" stands for any name, and
+// "|" separates alternatives.
 #pragma once
 
 #include <bitset>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "checkers/base/error.h"
+#include "checkers/base/time.h"
 #include "checkers/base/value.h"
 
 namespace assay {
@@ -53,12 +55,16 @@ inline bool is_time(FieldRole role) { return role >= FieldRole::kCall && role <=
 
 struct MappingRule {
   FieldRole role = FieldRole::kNone;
-  std::vector<std::string> paths;  // alternatives, in lower case
-  std::vector<std::string> words;  // of a condition; none: the field is set
-  bool is_given = false;           // by the user
+  std::vector<std::string> paths;       // alternatives, in lower case
+  std::vector<std::string> words;       // of a condition; none: the field is set
+  std::vector<std::string> operations;  // to which a condition is limited
+  std::optional<Nanos> unit;            // of a time
+  bool is_given = false;                // by the user
   std::string text;
 
-  bool matches(std::string_view path) const;
+  std::optional<size_t> alternative_for(std::string_view path) const;  // the first that matches
+  bool matches(std::string_view path) const { return alternative_for(path).has_value(); }
+  bool applies_to(const Value& operation) const;
   bool leads_into(std::string_view path) const;
   bool holds(const Value& value) const;  // a missing field is null
 };

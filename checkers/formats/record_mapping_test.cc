@@ -10,6 +10,7 @@ namespace {
 
 using testing::AllOf;
 using testing::ElementsAre;
+using testing::EndsWith;
 using testing::HasSubstr;
 
 // Each event as "process type f key value", or the error.
@@ -64,6 +65,60 @@ TEST(Mapping, AnOutcomeIsNotTakenFromAMissingFlag) {
                     {.mapping = "info=good:false"});
   ASSERT_TRUE(omitted) << omitted.error().message;
   EXPECT_THAT(omitted->warnings(), ElementsAre(HasSubstr("a missing field is null")));
+}
+
+TEST(Mapping, AConditionCanBeLimitedAndMayNotDiscardEveryRead) {
+  const std::string text =
+      "f,value,call,return,applied\ncas,\"[2,3]\",1,2,false\nget,7,3,4,false\n";
+  EXPECT_THAT(mapped("fail=applied:false", text), HasSubstr("expected a read to check"));
+  EXPECT_EQ(mapped("fail@cas|put=applied:false", text),
+            "0 invoke cas  [2,3]; 0 fail cas  [2,3]; 1 invoke get  null; 1 ok get  7");
+  EXPECT_THAT(mapped("key@cas=applied", text), HasSubstr(R"(before "@")"));
+}
+
+TEST(Mapping, AbsenceIsNoErrorAndAnErrorNoAbsence) {
+  const std::string head = "f,value,call,return,err,found,error\nput,1,1,2,,,\n";
+  EXPECT_THAT(mapped("info=err,absent=err:gone", head + "get,0,3,4,gone,,\n"),
+              EndsWith("1 ok get  null"));
+  EXPECT_THAT(mapped("absent=err:gone", head + "put,2,3,4,late,,\n"),
+              HasSubstr(R"("late" in a put)"));
+  EXPECT_THAT(mapped("absent=found:false", head + "get,0,3,4,,false,late\n"),
+              HasSubstr("only an error"));
+  EXPECT_THAT(mapped("absent=found:false", head + "delete,,3,4,,false,\n"),
+              HasSubstr("only for reads"));
+  EXPECT_THAT(mapped("absent@get=found:false", head + "delete,,3,4,,false,\n"),
+              HasSubstr("1 ok delete"));
+}
+
+TEST(Mapping, AlternativesFollowTheMappingAndNotTheRecord) {
+  const std::string text =
+      R"({"f":"put","key":"k","a":{"v":1},"call":1,"return":2,"x":true,"y":false})"
+      "\n"
+      R"({"f":"get","key":"k","b":{"v":2},"a":{"v":3},"call":3,"return":4})";
+  EXPECT_THAT(mapped("value=a.v|b.v,fail=x|y", text),
+              AllOf(HasSubstr("0 fail put"), EndsWith("k 3")));
+  EXPECT_THAT(mapped("value=b.v|a.v,fail=y|x", text),
+              AllOf(HasSubstr("0 fail put"), EndsWith("k 2")));
+  const std::string flags =
+      R"({"f":"cas","value":[1,2],"call":1,"return":2,"got":"","applied":false})"
+      "\n"
+      R"({"f":"get","call":3,"return":4,"got":"","applied":false})";
+  for (const char* mapping : {"output=applied|got", "output=got|applied"})
+    EXPECT_THAT(mapped(mapping, flags), AllOf(HasSubstr("0 fail cas"), EndsWith(R"(ok get  "")")));
+}
+
+TEST(Mapping, TimesAreInTheUnitsThatTheirNamesSay) {
+  const auto length = [](const std::string& mapping, const std::string& names) {
+    const auto history =
+        parse_history("f,value," + names + "\nput,1,2,3\n", "h", {.mapping = mapping});
+    return history ? ((*history)[0].return_time() - (*history)[0].invoke_time()).count : -1;
+  };
+  EXPECT_EQ(length("", "call_us,return_ms"), 2'998'000);
+  EXPECT_EQ(length("", "StartMs,end"), 1'000'000);
+  EXPECT_EQ(length("duration=latency_us", "start_ns,latency_us"), 3'000);
+  EXPECT_EQ(length("duration=items", "start,items"), 3);
+  EXPECT_EQ(length("duration=took_ms", "start,took_ms"), -1);
+  EXPECT_EQ(length("duration=took_ms,call=start:s", "start,took_ms"), 3'000'000);
 }
 
 TEST(Mapping, AVariantOfRustNamesItsOperation) {

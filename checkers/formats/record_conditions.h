@@ -1,0 +1,38 @@
+// What the conditions of the user's mapping say about the outcome of one record. Private to the
+// readers of histories.
+#pragma once
+
+#include <optional>
+
+#include "checkers/formats/record_fields.h"
+#include "checkers/history/op.h"
+
+namespace assay {
+
+class RecordConditions {
+ public:
+  // Both must outlive it.
+  RecordConditions(const RecordFields& record, const Value& operation)
+      : record_(record), operation_(operation) {}
+
+  const TestedField* holding(FieldRole condition) const;  // the first, if any
+  bool gives(FieldRole condition) const;                  // for this operation
+  // The condition that decides: fail before info before ok. An operation that can find no key is
+  // ok if `absent` names the same field, or if nothing else in the record tells of an outcome.
+  const TestedField* deciding(bool can_find_nothing) const;
+  // A word in a field of some outcome, for which no condition holds.
+  const TestedField* unnamed_word(bool can_find_nothing) const;
+
+ private:
+  const TestedField* absence() const;
+  bool is_absence_in(std::string_view path) const;
+
+  const RecordFields& record_;
+  const Value& operation_;
+};
+
+// The words for an outcome that need no mapping. "error" and false do not say whether the operation
+// may have happened.
+std::optional<OpType> outcome_named(const Value& word);
+
+}  // namespace assay
