@@ -16,7 +16,7 @@ inline constexpr std::string_view kMeanwhileRow = "meanwhile", kExtentRow = "wro
                                   kStallRow = "stall", kOutageErrorRow = "in outage",
                                   kOutageRow = "whole outage", kOutageEndRow = "at its end",
                                   kUnusualRow = "unusual line", kPowerLossRow = "power loss",
-                                  kCommandsRow = "commands", kWriteRow = "harmed write";
+                                  kCommandsRow = "commands", kWriteRow = "the write";
 
 // The operation in which the violation shows. Nothing for a cycle, where none is to blame alone.
 std::optional<Operation> wrong_operation(const History& history, const Found& witness);

@@ -246,7 +246,7 @@ TEST_F(PlanSuiteTest, DropsACaseThatFittingMadeEqualButNotOneThatTheProfileRepea
   describe_store("process");
   const std::string cases =
       R"({"name": "a", "nemesis": "kill"}, {"name": "again", "nemesis": "kill"},
-      {"name": "fitted", "workload": "churn", "fallback": "register", "nemesis": "power-loss", "time_limit": "9s"})";
+      {"name": "fitted", "workload": "set", "fallback": "register", "nemesis": "power-loss", "time_limit": "9s"})";
   const auto suite = plan(cases);
   EXPECT_EQ(suite->cells.size(), 2U);
   EXPECT_THAT(suite->inventory.exclusions(),

@@ -4,6 +4,7 @@
     <properties>
       <property name="meanwhile" value="2.65 s partition of n1; 3.20 s n2 leads"/>
       <property name="wrong value" value="read through n1 until the next write, while n2, n3 returned another"/>
+      <property name="the write" value="write 1 at 3.309 s; n1 lacked it at 3.326 s; n2 had it at 3.435 s; n3 had it at 3.393 s"/>
       <property name="target" value="raft (assay 5abaa74f54ad)"/>
       <property name="settings" value="raft.local-reads=true (default false)"/>
       <property name="nodes" value="3"/>
