@@ -13,7 +13,7 @@ namespace causes {
 namespace {
 
 constexpr size_t kSuspectsMax = 24, kTriggersMax = 3, kHypothesesKept = 24;
-constexpr double kCertainty = 0.9;
+constexpr double kCertainty = 0.9, kPresumption = 0.5;
 
 // Odds before any run. They decide what is tried first, and a few runs outweigh them.
 constexpr double kNeedsNothing = 0.2, kNeedsFault = 0.1, kNeedsDetail = 0.02;
@@ -78,10 +78,15 @@ class Inquiry {
     for (const Weighed& one :
          std::span(weighed_).first(std::min(weighed_.size(), kHypothesesKept))) {
       const Hypothesis& hypothesis = cause.likely.emplace_back(hypothesis_of(one));
-      if (hypothesis.has_control && (!cause.proven || hypothesis.met < cause.proven->met) &&
-          certainty_of(one) >= kCertainty)
-        cause.proven = hypothesis;
+      const auto narrow = [&](std::optional<Hypothesis>& best, double certainty) {
+        if ((!best || hypothesis.met < best->met) && certainty_of(one) >= certainty)
+          best = hypothesis;
+      };
+      if (!hypothesis.has_control) continue;
+      narrow(cause.proven, kCertainty);
+      narrow(cause.presumed, kPresumption);
     }
+    if (cause.proven) cause.presumed = cause.proven;
     return cause;
   }
 
@@ -120,7 +125,11 @@ class Inquiry {
   void add_suspects(const Occurrence& seen) {
     const std::string latest = latest_fault(seen);
     const bool stops = seen.finding->is_crash() || seen.finding->status == Status::kBlocked;
-    for (const auto& [met, effect] : exposures_before(*seen.run, seen.finding->time)) {
+    const std::vector<Exposure> exposures = exposures_before(*seen.run, seen.finding->time);
+    // Files share their odds, or some pair of a store's many would fit any runs by chance.
+    const auto files = static_cast<double>(std::ranges::count_if(
+        exposures, [](const Exposure& one) { return !one.trigger.files.empty(); }));
+    for (const auto& [met, effect] : exposures) {
       if (!met.is_fault()) {
         if (seen.run->purpose.optional.contains(met.item)) add_suspect({met}, kNeedsDetail);
       } else if (met.files.empty()) {
@@ -129,7 +138,7 @@ class Inquiry {
         for (auto harm = static_cast<size_t>(met.outcome); harm < std::size(kFileHarmNames); ++harm)
           add_suspect(
               {{standard_fault(effect), false, met.files, static_cast<FileHarm>(harm)}, effect},
-              stops ? kNodeStopsOnFile[harm] : kNeedsDetail);
+              stops ? kNodeStopsOnFile[harm] : kNeedsDetail / files);
       }
     }
   }

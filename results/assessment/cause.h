@@ -25,6 +25,7 @@ struct Cause {
   std::vector<Hypothesis> likely;  // the likeliest first
   // The narrowest one that has a control, and almost certainly includes the real trigger.
   std::optional<Hypothesis> proven;
+  std::optional<Hypothesis> presumed;  // that, or else one that more likely includes it than not
 };
 
 // The failure as it showed in one run.

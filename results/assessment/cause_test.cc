@@ -57,6 +57,14 @@ TEST_F(CauseTest, NeedsAControl) {
   EXPECT_EQ(proven(), "kill");
 }
 
+TEST_F(CauseTest, ALikelyTriggerIsProposedButNotReported) {
+  add(2, {kPause}, true);
+  add(1, {kPause}, false);
+  add_control({});
+  EXPECT_EQ(proven(), "");
+  EXPECT_EQ(triggers_text(proposed().triggers()), "pause");
+}
+
 TEST_F(CauseTest, IsNotDrawnFromOneRareFailure) {
   add(1, {kPause, kKill}, true);
   add(6, {kPause, kKill}, false);

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "checkers/base/formatting.h"
+#include "results/assessment/exposure.h"
 #include "results/assessment/failures.h"
 #include "results/files/json_lists.h"
 #include "results/report/markup.h"
@@ -12,8 +13,26 @@
 namespace assay {
 namespace {
 
+// A failure without a trigger of its own may be another symptom of one that has. A wrong trigger
+// fails a later night, whereas an entry without one would excuse other bugs.
+Triggers triggers_to_propose(const Failure& failure, std::span<const RunEvidence> its_runs,
+                             std::span<const Failure> all) {
+  if (failure.cause.presumed) return failure.cause.presumed->triggers;
+  for (const Failure& other : all) {
+    const Triggers triggers = other.cause.presumed.value_or(Hypothesis{}).triggers;
+    const auto has_met_them = [&](const RunEvidence& run) {
+      return run.control_for || std::ranges::all_of(run.findings, [&](const RunFinding& finding) {
+               return meets_any(exposures_before(run, finding.time), triggers);
+             });
+    };
+    if (std::ranges::all_of(its_runs, has_met_them)) return triggers;
+  }
+  return {};
+}
+
 // Only the run that seeks the trigger will meet it, and the bug may show there in many ways.
 std::optional<KnownFailure> entry_of_failure(const Failure& failure,
+                                             std::span<const Failure> failures,
                                              std::span<const RunEvidence> all,
                                              const KnownFailures& known) {
   std::vector<RunEvidence> runs;
@@ -24,8 +43,8 @@ std::optional<KnownFailure> entry_of_failure(const Failure& failure,
     });
   }
   auto entry = proposed_entry(runs, known);
-  if (!entry || !failure.cause.proven) return entry;
-  entry->triggers = failure.cause.proven->triggers;
+  if (entry) entry->triggers = triggers_to_propose(failure, runs, failures);
+  if (!entry || entry->triggers.empty()) return entry;
   entry->faults.clear();
   entry->secondary = {"*"};
   const auto first = std::ranges::find_if(runs, [](const RunEvidence& run) {
@@ -75,8 +94,9 @@ FailureSummary summarize_failures(std::span<const RunEvidence> runs, const Known
   FailureSummary summary;
   for (auto& [name, group] : seen) summary.push_back(std::move(group));
   std::ranges::stable_sort(summary, {}, &FailureGroup::status);
-  for (const Failure& failure : group_failures(runs, known)) {
-    const auto entry = entry_of_failure(failure, runs, known);
+  const std::vector<Failure> failures = group_failures(runs, known);
+  for (const Failure& failure : failures) {
+    const auto entry = entry_of_failure(failure, failures, runs, known);
     if (!entry) continue;
     const auto group = std::ranges::find(
         summary, entry->fingerprint, [](const FailureGroup& one) { return one.entry.fingerprint; });

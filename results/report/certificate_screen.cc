@@ -110,6 +110,7 @@ void add_failures(const Certificate& certificate, Document& page) {
         rows.assign(story.facts.begin() + 1, story.facts.end());
       for (Row& row : rows) row[0] = capitalised(row[0].text());
       const Rows facts = failure_facts(certificate, failure, max);
+      if (is_brief && failure.cause.proven) rows.push_back(facts.front());
       rows.insert(rows.end(), is_brief ? facts.end() - 2 : facts.begin(), facts.end());
       text.in(forms).facts(rows);
     }

@@ -206,7 +206,10 @@ FailureStory story_of(const Report& report, const Failure& failure) {
       add(*op, "  (the first unanswered write)");
     story.facts.push_back({Line("errors"), Line(error_in_outage(report.history, report.verdict))});
   } else if (has_lines && worst.witness->cycle.empty()) {
-    const auto wrong = wrong_operation(report.history, report.witness);
+    // Of two replicas that differ, either may be the wrong one.
+    const auto wrong = symptom.harm == Harm::kNodesDiffer
+                           ? std::nullopt
+                           : wrong_operation(report.history, report.witness);
     const std::span operations(report.witness_operations);
     for (const Operation& op : operations.last(std::min(operations.size(), story::kOperationsMax)))
       add(op, wrong && wrong->id() == op.id() ? "  (wrong)" : "");

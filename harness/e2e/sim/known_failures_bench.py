@@ -13,6 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 ASSAY, PROFILE, *BUGS = sys.argv[1:]
+BUGS_MAX = 20
 
 
 def night(bug: str, seed: int, entry: str = "") -> tuple[int, set[str], str]:
@@ -34,7 +35,7 @@ def night(bug: str, seed: int, entry: str = "") -> tuple[int, set[str], str]:
 def main() -> None:
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         first = dict(zip(BUGS, pool.map(lambda bug: night(bug, 1), BUGS)))
-        found = [bug for bug in BUGS if first[bug][1]]
+        found = [bug for bug in BUGS if first[bug][1]][:BUGS_MAX]
         for index, bug in enumerate(found):
             _, symptoms, entry = first[bug]
             later = list(pool.map(lambda seed: night(bug, seed, entry), range(2, 12)))

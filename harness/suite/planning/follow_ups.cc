@@ -12,6 +12,9 @@ std::vector<SuiteCell> FollowUps::after(const SuiteCell& cell) {
   if (record == nullptr || record->status() == Status::kNotRun || cell.control_for ||
       cell.cell.spec.soak)
     return runs;
+  if (const auto& control = cell.purpose.control_run; control && control->control == Control::kExt4)
+    for (const RunFinding& finding : record->evidence.findings)
+      on_ext4_.insert(finding.fingerprint);
   if (cell.purpose.is_diagnostic()) spent_ += milliseconds(record->took_ms);
   // Its members follow, and are shorter.
   const bool is_replaced = cell.is_pack() && record->evidence.completion == Status::kVacuous;
@@ -45,12 +48,19 @@ std::vector<FailedCase> FollowUps::failed_cases() const {
     take_spec_as_run(record, folder_, spec);
     spec.idle_rate = idle_rate;
   }
-  std::ranges::stable_sort(failed, {}, [](const FailedCase& one) { return one.cell.is_pack(); });
+  std::ranges::stable_sort(failed, {}, [](const FailedCase& one) {
+    return std::pair(one.cell.is_pack(), one.cell.duration);
+  });
   return failed;
 }
 
 std::vector<SuiteCell> FollowUps::controls() const {
-  std::vector<SuiteCell> runs = plan_ext4_runs(request_, failed_cases(), known_);
+  std::vector<FailedCase> failed = failed_cases();
+  for (FailedCase& one : failed)
+    std::erase_if(one.run.findings, [this](const RunFinding& finding) {
+      return on_ext4_.contains(finding.fingerprint);
+    });
+  std::vector<SuiteCell> runs = plan_ext4_runs(request_, failed, known_);
   std::erase_if(runs, [this](const SuiteCell& run) {
     const CertificateCell* record = records_.find(run.cell.id);
     return record != nullptr && record->status() != Status::kFailed;

@@ -47,6 +47,7 @@ class FollowUps {
   TracerTrials trials_;
   std::vector<SuiteCell> failed_;
   std::set<std::string> followed_;  // their names
+  std::set<std::string> on_ext4_;   // fingerprints that reruns there have shown
 };
 
 }  // namespace assay
