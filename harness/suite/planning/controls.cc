@@ -8,6 +8,7 @@
 #include "harness/suite/planning/variations.h"
 #include "nemesis/faults/ext4.h"
 #include "nemesis/selection.h"
+#include "results/assessment/failures.h"
 #include "results/assessment/triage.h"
 
 namespace assay {
@@ -36,7 +37,21 @@ bool precedes_modelled_power_loss(const RunFinding& finding, const RunEvidence& 
          finding.time < run.power_losses.first_modelled;
 }
 
+// The question is whether a failure needs the disk model, and one symptom answers it.
+void settle_other_symptoms(const std::vector<Failure>& failures, std::set<std::string>& settled) {
+  const auto is_settled = [&](const std::string& one) { return settled.contains(one); };
+  for (const Failure& failure : failures)
+    if (std::ranges::any_of(failure.fingerprints, is_settled))
+      settled.insert(failure.fingerprints.begin(), failure.fingerprints.end());
+}
+
 }  // namespace
+
+TestSpec without_other_workloads(TestSpec spec) {
+  for (const std::string& other : std::exchange(spec.beside, {}))
+    std::erase_if(spec.set, [&](const auto& one) { return one.first.starts_with(other + "."); });
+  return spec;
+}
 
 std::optional<SuiteCell> control_run(const SuiteCell& original, TestSpec spec, Control control,
                                      int number) {
@@ -65,13 +80,18 @@ std::vector<SuiteCell> plan_ext4_runs(const CertifyRequest& request,
     for (const RunFinding& finding : run.findings)
       if (precedes_modelled_power_loss(finding, run) && !follows_fault_of_model(finding, run))
         settled.insert(finding.fingerprint);
+  std::vector<RunEvidence> evidence(failed.size());
+  std::ranges::transform(failed, evidence.begin(), &FailedCase::run);
+  const std::vector<Failure> failures = group_failures(evidence, known);
+  settle_other_symptoms(failures, settled);
   std::vector<std::pair<const SuiteCell*, TestSpec>> specs;
   for (const auto& [cell, run] : failed) {
     const size_t before = settled.size();
-    const auto spec = spec_on_ext4(cell.cell.spec);
+    const auto spec = spec_on_ext4(without_other_workloads(cell.cell.spec));
     for (const RunFinding& finding : new_findings(run, known))
       if (spec && !follows_fault_of_model(finding, run)) settled.insert(finding.fingerprint);
     if (settled.size() > before) specs.emplace_back(&cell, *spec);
+    settle_other_symptoms(failures, settled);
   }
   std::vector<SuiteCell> runs;
   for (int number = 1; number <= kRunsOfAControl; ++number)

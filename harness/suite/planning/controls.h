@@ -13,12 +13,14 @@ namespace assay {
 std::optional<SuiteCell> control_run(const SuiteCell& original, TestSpec spec, Control control,
                                      int number);
 
+TestSpec without_other_workloads(TestSpec spec);  // of a pack
+
 struct FailedCase {
   SuiteCell cell;  // with the spec that ran
   RunEvidence run;
 };
 
-// For the first test case with each new fingerprint that may need the disk model. The same cases in
+// For the first test case with each new failure that may need the disk model. The same cases in
 // the same order give the same runs, so a suite can be resumed.
 std::vector<SuiteCell> plan_ext4_runs(const CertifyRequest& request,
                                       const std::vector<FailedCase>& failed,

@@ -27,9 +27,7 @@ const Hypothesis* worth_avoiding(const Cause& cause) {
 
 // The cell's own workload, on a cluster of its own.
 SuiteCell alone(SuiteCell cell) {
-  TestSpec& spec = cell.cell.spec;
-  for (const std::string& other : std::exchange(spec.beside, {}))
-    std::erase_if(spec.set, [&](const auto& one) { return one.first.starts_with(other + "."); });
+  cell.cell.spec = without_other_workloads(std::move(cell.cell.spec));
   cell.members.clear();
   cell.runs_beside.clear();
   cell.purpose.packed.clear();
