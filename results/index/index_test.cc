@@ -173,6 +173,22 @@ TEST(IndexPage, TrendsFollowVersionsInTimeAndMeasureOnlyValidRuns) {
   EXPECT_THAT(trends_html(index), HasSubstr("200 us (100 us to 300 us)"));
 }
 
+TEST(IndexPage, TrendsCompareOnlyTheTestsThatVersionsShare) {
+  ResultIndex index;
+  const std::tuple<const char*, const char*, int> runs[] = {
+      {"a", "churn", 100}, {"a", "fill", 9000}, {"b", "churn", 110}, {"c", "set", 5000}};
+  for (const auto& [version, test, us] : runs)
+    index.runs.push_back({.state = EntryState::kValid,
+                          .store = "s",
+                          .version = version,
+                          .test = test,
+                          .read_us = us});
+  const auto trends = version_trends(index).at("s");
+  EXPECT_THAT(trends.at(0).read_us, ElementsAre(100));
+  EXPECT_THAT(trends.at(1).read_us, ElementsAre(110));
+  EXPECT_THAT(trends.at(2).read_us, ElementsAre());
+}
+
 TEST(IndexPage, BeginsWithTheLastNightAndSaysWhatIsGone) {
   ResultIndex index{.runs = {{.state = EntryState::kInvalid,
                               .started = "2026-01-01T02:00:00Z",

@@ -1,6 +1,7 @@
 #include "results/index/trends.h"
 
 #include <algorithm>
+#include <set>
 #include <span>
 
 #include "checkers/base/formatting.h"
@@ -54,11 +55,43 @@ std::string measure_bar(const VersionTrend& trend, TrendMeasure measure,
                      kBarStart, x(50), x(10), x(90), text(50), text(10), text(90));
 }
 
+bool is_measured(const IndexEntry& run) {
+  return run.state == EntryState::kValid && !run.negative_control;
+}
+
+// Tests differ far more than versions do. So times come from the tests that most versions of a
+// store have passed, and only from the versions that have passed most of those.
+class CommonTests {
+ public:
+  CommonTests(const ResultIndex& index, const std::string& store) {
+    std::map<std::string, std::set<std::string>> by_version;
+    std::map<std::string, size_t> versions_with;
+    for (const IndexEntry& run : index.runs)
+      if (is_measured(run) && run.store_label() == store &&
+          by_version[run.version].insert(run.test).second)
+        ++versions_with[run.test];
+    for (const auto& [test, count] : versions_with)
+      if (2 * count > by_version.size()) tests_.insert(test);
+    const auto is_common = [this](const std::string& test) { return tests_.contains(test); };
+    for (const auto& [version, tests] : by_version)
+      if (4 * std::ranges::count_if(tests, is_common) >= 3 * std::ssize(tests_))
+        versions_.insert(version);
+  }
+
+  bool include(const IndexEntry& run) const {
+    return is_measured(run) && tests_.contains(run.test) && versions_.contains(run.version);
+  }
+
+ private:
+  std::set<std::string> tests_, versions_;
+};
+
 }  // namespace
 
 std::map<std::string, std::vector<VersionTrend>> version_trends(const ResultIndex& index) {
   std::map<std::string, std::vector<VersionTrend>> stores;
   std::map<std::pair<std::string, std::string>, size_t> positions;
+  std::map<std::string, CommonTests> common;
   for (const IndexEntry& run : index.runs) {
     if (run.negative_control || run.store.empty()) continue;
     auto& versions = stores[run.store_label()];
@@ -69,7 +102,8 @@ std::map<std::string, std::vector<VersionTrend>> version_trends(const ResultInde
           {.version = run.version, .first_run = run.started, .simulated = run.simulated});
     VersionTrend& trend = versions[position->second];
     ++trend.runs[run.state];
-    if (run.state != EntryState::kValid) continue;
+    if (!common.try_emplace(run.store_label(), index, run.store_label()).first->second.include(run))
+      continue;
     if (run.read_us) trend.read_us.push_back(*run.read_us);
     if (run.write_us) trend.write_us.push_back(*run.write_us);
     if (run.recovery_us) trend.recovery_us.push_back(*run.recovery_us);
@@ -87,7 +121,8 @@ std::string trends_html(const ResultIndex& index) {
     const auto shown = std::span(versions).last(std::min(versions.size(), kVersionsShown));
     html += fmt::format(
         "<h2>Trends of {}</h2><p class=\"reason\">{} of {}, oldest first. Times are medians over "
-        "the valid runs, with the 10th to 90th percentile.{}</p>"
+        "the valid runs of the tests that most versions share, with the 10th to 90th "
+        "percentile.{}</p>"
         "<table class=\"trends\"><tr><th>version</th><th>first run</th><th>verdicts</th><th>read "
         "latency</th><th>write latency</th><th>recovery</th></tr>\n",
         report::escape(store), shown.size(),

@@ -14,7 +14,7 @@ struct VersionTrend {
   std::string first_run;  // its start time
   bool simulated = false;
   std::map<EntryState, int64_t> runs;
-  std::vector<int64_t> read_us, write_us, recovery_us;  // of valid runs, sorted
+  std::vector<int64_t> read_us, write_us, recovery_us;  // of comparable valid runs, sorted
 };
 
 // Each store's versions, in the order of their first runs. Leaves out negative controls.
