@@ -35,8 +35,11 @@ class Nights : public SimulationTest {
 
 TEST_F(Nights, TheProposedEntryMakesTheNightGreenAndHidesNoOtherBug) {
   const Value red = night(1, "a", kBug).json();
-  write("known.json",
-        fmt::format("[{}]", items_in(red["failures"]).back().text_or("proposed_entry", "")));
+  std::vector<std::string> entries;
+  for (const Value& failure : items_in(red["failures"]))
+    entries.emplace_back(failure.text_or("proposed_entry", ""));
+  std::erase(entries, "");
+  write("known.json", fmt::format("[{}]", fmt::join(entries, ",")));
   const std::string known = std::string("--known-failures known.json") + kBug;
   EXPECT_THAT(night(0, "b", known).err, testing::EndsWith("do not fail the command.\n"));
   night(1, "c", known + " --set sim.bug=guard-checked-before-proposal");
@@ -82,7 +85,7 @@ TEST_F(Nights, AFailureIsRepeatedFirstAndItsFixIsConfirmed) {
 }
 
 TEST_F(Nights, ExplainSaysHowFarAWrongValueSpread) {
-  night(1, "a", std::string("--case churn") + kBug);
+  night(1, "a", std::string("--case churn --control-time 0s") + kBug);
   EXPECT_THAT(expect_exit(0, "explain " + folder("a")).out, HasSubstr("  wrong value: "));
   for (const auto& run : std::filesystem::directory_iterator(folder("a") + "/runs"))
     if (run.is_directory()) std::filesystem::remove(run.path() / "history.jsonl");
