@@ -50,6 +50,7 @@ class LiveCluster {
   Fill* fill() const { return fill_.get(); }              // null also if it has none
   Nanos history_time() const { return loop_.now() - recorder_.origin(); }
   bool has_crashed_node() const { return !crashed_.empty(); }
+  size_t crashed_nodes() const { return crashed_.size(); }
   bool is_closing() const { return is_closing_; }
   const std::set<int>& closed_nodes() const { return closed_nodes_; }
 

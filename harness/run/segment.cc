@@ -170,10 +170,13 @@ void Segment::ask_again() {
 }
 
 // Faults that a run still owes extend its load. With a node that has crashed and stays down, the
-// verdict is settled, and each of them would only wait for an outage to end.
+// verdict is settled, and each of them would only wait for an outage to end. With most nodes down,
+// so would the load itself.
 bool Segment::load_is_over() {
   if (proof_ || is_cut_short_ || is_blocked_) return true;
-  ended_by_crash_ |= plan_.pacing && cluster_.has_crashed_node() && loop_.now() >= load_due_end_;
+  ended_by_crash_ |=
+      plan_.pacing && cluster_.has_crashed_node() &&
+      (loop_.now() >= load_due_end_ || 2 * cluster_.crashed_nodes() > plan_.layout.nodes.size());
   return ended_by_crash_;
 }
 

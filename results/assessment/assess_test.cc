@@ -40,6 +40,19 @@ RunEvidence control(Guarantee guarantee, const Verdict& check) {
   return run;
 }
 
+TEST(Guarantees, WhatACrashLeftUndecidedIsForOtherRunsToDecide) {
+  RunEvidence crashed = failing(violation("node-exits", {"code 1", seconds(2), seconds(2)}));
+  RunEvidence slow = passing("slow");
+  crashed.checks["readable"] = slow.checks["readable"] = "no node answered";
+  const auto durability = [](const Runs& runs) {
+    return row_of(conclude(runs), Guarantee::kCommitBeforeAck).status;
+  };
+  EXPECT_EQ(durability({crashed, passing()}), kValid);
+  EXPECT_EQ(durability({crashed}), kVacuous);
+  EXPECT_EQ(durability({crashed, without(passing(), FaultEffect::kPowerLoss, true)}), kVacuous);
+  EXPECT_EQ(durability({slow, passing()}), kUnknown);
+}
+
 TEST(Obligations, FollowFromTheClaimsAlone) {
   const auto not_claimed = [](const std::string& claims) {
     const Conclusion conclusion = conclude({passing()}, claiming(claims));

@@ -9,6 +9,13 @@
 namespace assay {
 namespace {
 
+// The crash is a failure of its own, and what it kept a run from checking is for others to decide.
+bool is_undecided_by_crash(const RunEvidence& run, const RunStatus& said) {
+  const auto check = run.checks.find(said.check);
+  return said.status == Status::kUnknown && check != run.checks.end() &&
+         check->second == said.reason && std::ranges::any_of(run.findings, &RunFinding::is_crash);
+}
+
 class GuaranteeAssessor {
  public:
   GuaranteeAssessor(const Obligation& obligation, const Obligations& obligations,
@@ -104,6 +111,7 @@ class GuaranteeAssessor {
     }
     const RunStatus said = status_in_run(run, obligations_, obligation_.guarantee);
     if (said.status == Status::kVacuous || (!is_evidence && !is_violation(said.status))) return;
+    if (is_undecided_by_crash(run, said)) return;
     // Each run has one workload, and says nothing of the others.
     if (obligation_.guarantee == Guarantee::kWorkload && !obligation_.checks.contains(said.check))
       return;

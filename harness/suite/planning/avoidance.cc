@@ -28,8 +28,8 @@ bool narrow(const Trigger& trigger, const Nemesis& nemesis, FaultSpec& fault, Te
     fault.shapes = {kFollower};
     return std::ranges::count(nemesis.shapes(), kFollower) > 0 && !has_scripted_episodes(spec);
   }
-  if (trigger.files.empty() || selects_ext4(spec.set) || spec.backend == BackendKind::kSim)
-    return false;
+  if (trigger.files.empty() || spec.backend == BackendKind::kSim) return false;
+  if (selects_ext4(spec.set)) return true;  // where each outcome is rare
   std::string& spared = spec.set[fmt::format("{}.{}", fault.kind, kSpareOption)];
   spared += fmt::format("{}{}:{}", spared.empty() ? "" : " ",
                         kFileHarmNames[static_cast<size_t>(trigger.outcome)], trigger.files);

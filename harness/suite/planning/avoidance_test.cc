@@ -32,9 +32,9 @@ TEST(Avoidance, NarrowsAFaultWhereItCan) {
   const std::string zeros = R"({"fault": "power-loss", "files": "wal*", "outcome": "zeros"})";
   EXPECT_EQ(avoiding(R"("nemesis": "power-loss-point")", zeros)["set"]["power-loss-point.spare"],
             "zeros:wal*");
-  EXPECT_EQ(avoiding(R"("nemesis": "power-loss", "set": {"power-loss.filesystem": "ext4"})",
-                     zeros)["nemesis"],
-            "kill");
+  EXPECT_TRUE(
+      avoiding(R"("nemesis": "power-loss", "set": {"power-loss.filesystem": "ext4"})", zeros)
+          .is_null());
 }
 
 TEST(Avoidance, TurnsOffPresetsAndOptionalOperations) {
