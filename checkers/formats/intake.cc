@@ -244,6 +244,8 @@ void Intake::describe_ending(HistoryHeader& header) const {
 
 // A flag may well be missing from a file, but any other field is misspelt.
 Result<void> Intake::check_mapping(Place end) {
+  if (const auto misread = fields_.fields().misread_alternative())
+    return collector_.error({1, 1}, *misread);
   for (const MappingRule& rule : fields_.fields().unmatched_rules()) {
     if (rule.role < FieldRole::kInvoke && rule.role != FieldRole::kError &&
         rule.role != FieldRole::kOld)

@@ -315,6 +315,23 @@ std::vector<MappingRule> RecordFields::unmet_rules() const {
   return unmet;
 }
 
+// "a|b.c" means a.c or b.c, but whoever has a value in a itself has meant that.
+std::optional<std::string> RecordFields::misread_alternative() const {
+  for (const MappingRule& rule : mapping_.rules()) {
+    if (!rule.is_given || rule.text.find('|') == std::string::npos) continue;
+    const std::string written = plain_word(rule.text.substr(rule.text.find('=') + 1));
+    const std::string pieces = "|" + written.substr(0, written.find(':', 1)) + "|";
+    for (const auto& one : fields_)
+      if (one->role == FieldRole::kNone && one->conditions.empty() && !one->sample.is_null() &&
+          one->sample.is_scalar() &&
+          pieces.find("|" + plain_word(one->path) + "|") != std::string::npos)
+        return fmt::format(
+            R"(expected {:.60?} in an entry of its own, found it in --map {:.80?}, where "|" joins the names between two dots)",
+            one->path, rule.text);
+  }
+  return std::nullopt;
+}
+
 std::vector<MappingRule> RecordFields::unmatched_rules() const {
   std::vector<MappingRule> unmatched;
   for (const MappingRule& rule : mapping_.rules())

@@ -52,7 +52,8 @@ class RecordFields {
   // "; start from --map ...", with the entry `missing` and all that the records so far suggest.
   std::string advice(std::string_view missing = "") const;
   void describe(ReadingNotes& notes) const;
-  std::vector<MappingRule> unmatched_rules() const;  // whose field no record had
+  std::optional<std::string> misread_alternative() const;  // as a message
+  std::vector<MappingRule> unmatched_rules() const;        // whose field no record had
   std::vector<MappingRule> unmet_rules()
       const;  // outcomes for false, whose field was only ever true
 

@@ -107,6 +107,13 @@ TEST(Mapping, AlternativesFollowTheMappingAndNotTheRecord) {
     EXPECT_THAT(mapped(mapping, flags), AllOf(HasSubstr("0 fail cas"), EndsWith(R"(ok get  "")")));
 }
 
+TEST(Mapping, AlternativesOfTwoDepthsNeedTwoEntries) {
+  const std::string text = R"({"f":"get","reply":{"got":2},"cached":1,"call":1,"return":2})";
+  EXPECT_THAT(mapped("output=cached|reply.got", text), HasSubstr("an entry of its own"));
+  EXPECT_THAT(mapped("output=reply.got|cached", text), HasSubstr("an entry of its own"));
+  EXPECT_THAT(mapped("output=cached,output=reply.got", text), EndsWith("ok get  1"));
+}
+
 TEST(Mapping, TimesAreInTheUnitsThatTheirNamesSay) {
   const auto length = [](const std::string& mapping, const std::string& names) {
     const auto history =
