@@ -48,7 +48,7 @@ TEST(Guarantees, WhatACrashLeftUndecidedIsForOtherRunsToDecide) {
     return row_of(conclude(runs), Guarantee::kCommitBeforeAck).status;
   };
   EXPECT_EQ(durability({crashed, passing()}), kValid);
-  EXPECT_EQ(durability({crashed}), kVacuous);
+  EXPECT_EQ(durability({crashed}), kUnknown);
   EXPECT_EQ(durability({crashed, without(passing(), FaultEffect::kPowerLoss, true)}), kVacuous);
   EXPECT_EQ(durability({slow, passing()}), kUnknown);
 }

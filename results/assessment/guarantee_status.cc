@@ -36,7 +36,7 @@ class GuaranteeAssessor {
       take_token_pairs(runs);
     } else {
       for (const RunEvidence& run : runs)
-        if (!run.control_for) take_run(run);
+        if (!run.control_for) take_run(run, runs.size() > 1);
       if (!obligation_.untestable.empty()) {
         note_untestable(obligation_.untestable);
         return std::move(result_);
@@ -102,7 +102,7 @@ class GuaranteeAssessor {
     return std::ranges::find(kinds, run.token_kind) - kinds.begin();
   }
 
-  void take_run(const RunEvidence& run) {
+  void take_run(const RunEvidence& run, bool has_others) {
     // Another kind of token can violate a guarantee, but is no evidence for the usual kind.
     const bool is_evidence = !run.superseded && (run.token_kind.empty() || token_kind_of(run) == 0);
     if (is_evidence && is_meant_for(run, obligation_.guarantee)) {
@@ -111,7 +111,7 @@ class GuaranteeAssessor {
     }
     const RunStatus said = status_in_run(run, obligations_, obligation_.guarantee);
     if (said.status == Status::kVacuous || (!is_evidence && !is_violation(said.status))) return;
-    if (is_undecided_by_crash(run, said)) return;
+    if (has_others && is_undecided_by_crash(run, said)) return;
     // Each run has one workload, and says nothing of the others.
     if (obligation_.guarantee == Guarantee::kWorkload && !obligation_.checks.contains(said.check))
       return;

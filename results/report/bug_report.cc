@@ -73,8 +73,10 @@ std::vector<std::string> disk_notes(const Report& report, Nanos end) {
               "Zeros in place of an append need ext4.");
   if (!report.info.kept_copies.empty())
     notes.push_back(fmt::format(
-        "To repeat a node's start, put the files that its last disk fault left ({}) into its data "
-        "folder, and run its command.",
+        "To repeat a node's start, copy its folder, replace its data with what its last disk fault "
+        "left ({}; empty if all was lost), and run its command there. Adapt the absolute paths "
+        "in commands and configuration. If the node needs its peers, start them too, on the same "
+        "addresses.",
         fmt::join(report.info.kept_copies, ", ")));
   return notes;
 }

@@ -77,7 +77,8 @@ class CertificateJunit {
 
   std::string outcome(Status rest, Status actual, const std::string& reason,
                       const std::string& output) {
-    if (rest == Status::kValid) return actual == Status::kValid ? "" : skipped(known_text_);
+    if (rest == Status::kValid)
+      return actual == Status::kValid ? "" : skipped(known_text_.empty() ? reason : known_text_);
     return problem(is_violation(rest) ? "failure" : "error", to_string(rest), reason, output);
   }
 

@@ -230,6 +230,14 @@ TEST_F(Gate, AcceptsMergedShardsUnlessOneWasCut) {
   gate(0, "--allow-partial", "cut");
 }
 
+TEST_F(Gate, AcceptsAFixedBugWhoseTriggerWasLeftOut) {
+  write("k.json",
+        R"([{"symptoms": ["lost-write"], "triggers": [{"fault": "power-loss"}], "reason": "r"}])");
+  certify(0, "--known-failures k.json");
+  gate(0, "--known-failures k.json");
+  gate(5, "");
+}
+
 TEST_F(Gate, AcceptsOnlyTheKnownFailuresThatItIsGiven) {
   const std::string bug = "--set sim.bug=watch-progress-ahead",
                     known = bug + " --known-failures k.json";

@@ -41,7 +41,7 @@ bool junit_states(const std::string& page, const Certificate& certificate) {
     return false;
   if (verdict == Status::kValid) return !has("<failure") && !has("<error");
   return has(fmt::format(R"(type="{}")", to_string(verdict))) ||
-         (has("known: ") && (has("<skipped") || has(" type=")));
+         ((has("known: ") || has("no longer seen: ")) && (has("<skipped") || has(" type=")));
 }
 
 }  // namespace
