@@ -42,8 +42,8 @@ TEST_F(TerminalOutput, IsShortAndEndsWithTheVerdictAndTheNextCommand) {
 TEST_F(TerminalOutput, ACrashIsToldOnceWithItsLastLogLine) {
   const Ended ended = command(run_ + "--nemesis power-loss --set sim.bug=torn-tail-fatal");
   EXPECT_EQ(ended.code, 1) << ended.err;
-  EXPECT_THAT(ended.out, HasSubstr("cannot use the log"));
-  EXPECT_EQ(ended.out.find("cannot use the log"), ended.out.rfind("cannot use the log"));
+  EXPECT_THAT(ended.out, HasSubstr("made durable later"));
+  EXPECT_EQ(ended.out.find("made durable later"), ended.out.rfind("made durable later"));
   EXPECT_LE(std::ranges::count(ended.out, '\n'), 24) << ended.out;
 }
 
