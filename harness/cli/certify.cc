@@ -293,7 +293,13 @@ int merge_verb(const MergeArgs& args) {
   Console console({});
   const auto failures = read_known_failures(args.known_failures, std::time(nullptr));
   if (!failures) return fail(failures.error());
-  return merge_certificates(args.folders, args.out, *failures, args.state, console);
+  std::vector<std::string> folders;
+  for (const std::string& given : args.folders) {
+    const auto folder = suite_folder_of(given);
+    if (!folder) return fail(folder.error());
+    folders.push_back(*folder);
+  }
+  return merge_certificates(folders, args.out, *failures, args.state, console);
 }
 
 int verify_verb(const VerifyArgs& args) {

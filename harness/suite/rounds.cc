@@ -299,7 +299,9 @@ class RoundRunner {
     plan.avoid(detours_.avoided());
     const std::vector<SuiteCell> spares = detours_.take_second_chances();
     if (auto keyed = compute_keys({spares}); !keyed) return keyed;
-    for (const SuiteCell& spare : spares) plan.add_spare(spare);
+    // A shard cannot know what evidence the others will have.
+    for (const SuiteCell& spare : spares)
+      request_.shards > 1 ? plan.add_required(spare) : plan.add_spare(spare);
     return {};
   }
 

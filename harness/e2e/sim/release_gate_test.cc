@@ -234,7 +234,7 @@ TEST_F(Gate, AcceptsAFixedBugWhoseTriggerWasLeftOut) {
   write("k.json",
         R"([{"symptoms": ["lost-write"], "triggers": [{"fault": "power-loss"}], "reason": "r"}])");
   certify(0, "--known-failures k.json");
-  gate(0, "--known-failures k.json");
+  EXPECT_THAT(gate(0, "--known-failures k.json"), HasSubstr("untested under power-loss"));
   gate(5, "");
 }
 

@@ -386,9 +386,10 @@ Result<ExitCode> verify_certificate(const std::string& path, const ModelCommands
     if (std::string line = unrecorded_runs_of(*certificate, folder, models); !line.empty())
       unmet->push_back(std::move(line));
   }
-  if (unmet->empty() && *code == kExitValid && certificate->verdict() != gate->verdict)
-    console.say(fmt::format("accepted{}: {}, it is {}", verification.unchecked_text(),
+  if (const Triggers left_out = gate->known.triggers(); unmet->empty() && *code == kExitValid && certificate->verdict() != gate->verdict)
+    console.say(fmt::format("accepted{}: {}{}, it is {}", verification.unchecked_text(),
                             gate->known.entries.empty() ? "checked again" : "apart from the known failures",
+                            left_out.empty() ? "" : report::printable(", and untested under " + triggers_text(left_out)),
                             report::status_word(gate->verdict)));
   for (const std::string& line : *unmet) console.say("NOT ACCEPTED: " + report::printable(line));
   return unmet->empty() ? *code : kExitUnexpected;
