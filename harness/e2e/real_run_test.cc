@@ -446,7 +446,8 @@ TEST_P(NodeFaultRuns, TheSoundStoreSurvivesAndEveryFaultIsHealed) {
 
 TEST_F(RealRun, AnUnclaimedClockFaultIsRefusedWithTheReason) {
   const Ended ended =
-      e2e::run(in_scratch({"run", "--target", "redis", "--nemesis", "clock", "--nodes", "3"}));
+      e2e::run(in_scratch({"run", "--target", "redis", "--nemesis", "clock", "--nodes", "3",
+                           "--set", "redis.program=true", "--set", "redis.sentinel=true", "--set", "redis.cli=true"}));
   EXPECT_EQ(ended.code, 254) << ended.err;
   EXPECT_NE(ended.err.find("--set clock.method=auto"), std::string::npos) << ended.err;
 }

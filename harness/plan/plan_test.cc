@@ -14,6 +14,7 @@
 #include "checkers/history/history_io.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/testing/testing_paths.h"
+#include "harness/testing/testing_redis.h"
 #include "results/report/lanes.h"
 #include "workloads/gen/simulate.h"
 
@@ -395,6 +396,7 @@ TEST(Plan, AllowsLongerGapsWithLongerTimeouts) {
 TEST(Plan, WhatACopiedDescriptionDrawsCanBeRunAgain) {
   TestSpec spec;
   spec.target = std::string(source_dir()) + "/targets/adapters/shipped/redis/redis.json";
+  spec.set = redis_stand_ins();
   const auto plan = make_plan(spec);
   ASSERT_TRUE(plan.ok()) << plan.error().message;
   EXPECT_TRUE(plan->spec.set.contains("redis.down-after-ms"));

@@ -6,6 +6,7 @@
 
 #include "harness/plan/plan.h"
 #include "harness/plan/roles.h"
+#include "harness/testing/testing_redis.h"
 
 namespace assay {
 namespace {
@@ -67,6 +68,7 @@ TEST(Stress, EveryDeclaredValueIsPickedAndAccepted) {
     for (uint64_t seed = 0; seed < 60; ++seed) {
       TestSpec spec;
       spec.target = target;
+      if (spec.target == "redis") spec.set = redis_stand_ins();
       spec.stress = true;
       spec.seed = seed;
       const auto plan = make_plan(spec);

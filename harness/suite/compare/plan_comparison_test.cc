@@ -6,6 +6,7 @@
 #include "checkers/base/formatting.h"
 #include "checkers/claims/claims.h"
 #include "harness/plan/plan.h"
+#include "harness/testing/testing_redis.h"
 
 namespace assay::plan_comparison_test {
 namespace {
@@ -33,7 +34,8 @@ TEST(ComparisonPlanning, InterleavesTargetsOnEqualSeedsAndRotatesTheirOrder) {
 }
 
 TEST(ComparisonPlanning, NoSettingVariesWithTheSeed) {
-  const auto plan = planned({.targets = {"etcd", "redis"}, .settings = {"etcd.heartbeat-ms=30"}});
+  const auto plan = planned(
+      {.targets = {"etcd", "redis"}, .settings = with_redis_stand_ins({"etcd.heartbeat-ms=30"})});
   ASSERT_TRUE(plan.ok()) << plan.error().message;
   ASSERT_FALSE(plan->runs.empty());
   for (const ComparisonPlan::Run& run : plan->runs)
@@ -51,8 +53,9 @@ TEST(ComparisonPlanning, SaysWhichFaultATargetCannotTake) {
 }
 
 TEST(ComparisonPlanning, OneTuningGivesAllTheSameElectionsAndAllLosePower) {
-  const auto plan =
-      planned({.targets = {"raft", "etcd", "redis"}, .run_options = {{"roles", "slow-elections"}}});
+  const auto plan = planned({.targets = {"raft", "etcd", "redis"},
+                             .settings = with_redis_stand_ins({}),
+                             .run_options = {{"roles", "slow-elections"}}});
   ASSERT_TRUE(plan.ok()) << plan.error().message;
   for (const ComparisonPlan::Run& run : plan->runs) {
     if (run.contender == 2) continue;  // Redis claims none

@@ -8,6 +8,7 @@
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/planning/priorities.h"
 #include "harness/suite/recording/records.h"
+#include "harness/testing/testing_redis.h"
 #include "nemesis/nemesis.h"
 #include "results/testing/temp_folder.h"
 
@@ -276,6 +277,7 @@ TEST_F(PlanSuiteTest, AMistakeInACaseIsAnErrorAndNotASkip) {
 TEST_F(PlanSuiteTest, AppliesOverridesAndFitsTheClusterSize) {
   request_ = {
       .target = "redis", .settings = {{"redis.wait", "3"}}, .timing = {{"op-timeout", "7s"}}};
+  request_.settings.merge(redis_stand_ins());
   const auto suite =
       plan(R"({"name": "a", "nodes": 3, "op_timeout": "2s"}, {"name": "b", "nodes": 5})");
   ASSERT_TRUE(suite.ok()) << suite.error().message;
