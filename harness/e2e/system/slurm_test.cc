@@ -53,6 +53,25 @@ TEST(SlurmRun, CtrlCCancelsOnlyTheSuiteAndResumeCompletesIt) {
     EXPECT_THAT(ended.err, ::testing::HasSubstr(line));
 }
 
+TEST(SlurmRun, AKilledDriversTaskEndsBeforeItsHistoryIsRecorded) {
+  ASSAY_SKIP_IF(missing_slurm());
+  const Ended ended = run_with_slurm(R"sh(
+    echo '{"cases": [{"name": "a", "time_limit": "12s", "nodes": 3, "nemesis": "partition"}]}' >p.json
+    "$assay" certify --executor slurm --target raft --set raft.local-reads=true --seed 1 \
+      --control-time 0s --profile ./p.json --out out &
+    until "$assay" check -q out/*/runs/latest/history.jsonl 2>&1 | grep -q ^INVALID; do
+      kill -0 $!; sleep 0.1
+    done
+    kill -KILL $!
+    wait $! || true
+    "$assay" certify --executor slurm --control-time 0s --resume out/* || echo "resumed: $?"
+    "$assay" verify --genuine out/*
+  )sh",
+                                     std::chrono::seconds(120));
+  ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
+  EXPECT_THAT(ended.out, ::testing::HasSubstr("resumed: 1"));
+}
+
 TEST(Alone, AQuickCertificateSurvivesTheLossOfASlurmNode) {
   ASSAY_SKIP_IF(missing_slurm());
   const Ended ended = run_with_slurm(R"sh(

@@ -119,11 +119,12 @@ Result<RoundsResult> run_with_or_without_tracing(CertifyRequest& request,
                        .explains = request.backend != BackendKind::kSim && !is_flawed_design(request),
                        .steers = !is_flawed_design(request),
                        .tries_untraced = true};
-  if (auto earlier = record_unrecorded(request, folder, console); !earlier) return earlier.error();
   for (;; rounds.tries_untraced = false) {
     const auto executor = options.slurm ? make_slurm_executor(folder, *options.slurm, console)
                                         : make_process_executor(folder);
     if (!executor) return executor.error();
+    // Only now have the tasks of a killed driver ended, and their histories stopped growing.
+    if (auto earlier = record_unrecorded(request, folder, console); !earlier) return earlier.error();
     rounds.used = {std::chrono::nanoseconds(std::chrono::steady_clock::now() - began).count()};
     auto result = run_rounds(request, rounds, **executor, console);
     if (!result) return result;
