@@ -85,8 +85,20 @@ Result<std::unique_ptr<SlurmQueue>> SlurmQueue::open(const SlurmSite& site,
                       exit.code == 127 ? "not found in PATH" : exit.last_error_line));
   std::unique_ptr<SlurmQueue> queue(
       new SlurmQueue(site, std::filesystem::weakly_canonical(folder), console));
-  if (std::filesystem::exists(folder)) queue->cancel_all();
+  if (!std::filesystem::exists(folder)) return queue;
+  queue->cancel_all();
+  queue->await_cancelled();
   return queue;
+}
+
+// scancel returns at once, and a task writes until it has healed. One on a dead node never ends.
+void SlurmQueue::await_cancelled() {
+  constexpr Nanos kPatience = seconds(60);
+  const auto has_processes = [](const auto& task) {
+    return task.second.state == "RUNNING" || task.second.state == "COMPLETING";
+  };
+  for (const Nanos end = site_.now() + kPatience; site_.now() < end; site_.pause())
+    if (const auto listed = list(); !listed || std::ranges::none_of(*listed, has_processes)) return;
 }
 
 SlurmQueue::SlurmQueue(SlurmSite site, std::string folder, Console& console)

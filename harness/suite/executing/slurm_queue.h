@@ -78,6 +78,7 @@ class SlurmQueue {
   void give_up(const std::string& problem);
   void cancel_ids(std::vector<std::string> ids);
   void cancel_all();
+  void await_cancelled();
 
   const SlurmSite site_;
   const std::string folder_;
