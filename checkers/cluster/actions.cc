@@ -32,6 +32,7 @@ enum class Role : uint8_t { kUnknown, kLeader, kFollower };
 
 struct Call : ActionCall {
   bool disturbed = false;
+  bool follows_heal = false;
   Role role = Role::kUnknown;
 };
 using Calls = std::vector<Call>;
@@ -47,7 +48,7 @@ class Action {
 
     for (const ActionCall& call : calls) {
       const Symbol leader = timeline.view.leader_at(call.begin, topology_.group_of(call.node));
-      calls_.push_back({call, is_disturbed(call.begin, call.end),
+      calls_.push_back({call, is_disturbed(call.begin, call.end), follows_heal(call, timeline),
                         leader.empty()        ? Role::kUnknown
                         : leader == call.node ? Role::kLeader
                                               : Role::kFollower});
@@ -111,6 +112,16 @@ class Action {
   bool is_disturbed(Nanos from, Nanos to) const {
     return std::ranges::any_of(
         disturbances_, [&](const auto& span) { return span.first <= to && from < span.second; });
+  }
+
+  // Timers that ran during a fault can cause an election after the store was seen to serve again.
+  // That explains a call that failed, but no wrong result.
+  bool follows_heal(const ActionCall& call, const ClusterTimeline& timeline) const {
+    const Nanos failover = failover_allowed(timing_of(history_.header()));
+    return std::ranges::any_of(timeline.faults, [&](const FaultInterval& fault) {
+      return fault.kind != kind_ && fault.healed_at <= call.begin &&
+             call.begin - fault.healed_at < failover;
+    });
   }
 
   static Calls::const_iterator after_last_success(const Calls& calls) {
@@ -213,7 +224,7 @@ class Action {
                topology_.group_of(other.node) == topology_.group_of(call.node);
       };
       const bool is_retried = call.in_audit && any_call(took_its_place);
-      return call.is_done() || (recovers && (call.disturbed || is_retried));
+      return call.is_done() || (recovers && (call.disturbed || call.follows_heal || is_retried));
     });
     if (open.empty()) return;
     const Call& last = open.back();

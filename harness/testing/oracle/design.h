@@ -72,6 +72,9 @@ struct Quirks {
   bool host_hiccups = false;     // too short to explain an outage
   bool cpu_quota = false;        // spinning exhausts it; a correct store is starved once, by others
   bool plain_elections = false;  // a node that reaches only a follower keeps deposing the leader
+  // A node that returns serves at first, and deposes the leader when its timer fires. The store has
+  // an action that only a leader can do.
+  bool late_elections = false;
 };
 
 enum class VoterSource : uint8_t { kStatusList, kRoles, kMemberList };

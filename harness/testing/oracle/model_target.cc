@@ -84,6 +84,7 @@ class ModelTarget final : public Target,
   }
   std::vector<OwnFault> faults() const override {
     const Copies& copies = design_.copies;
+    if (design_.quirks.late_elections) return {operator_action("compact", "", "leader")};
     if (copies.backup_time == Nanos{}) return {};
     OwnFault action = operator_action("backup", "", copies.only_first_has_data ? "leader" : "one");
     action.backup = {!copies.copies_key_by_key || copies.flaw == CopyBug::kTornBackup,
@@ -92,6 +93,7 @@ class ModelTarget final : public Target,
   }
   FaultCommands fault_commands(const std::string&, const Layout& layout,
                                const NodeInfo& node) const override {
+    if (design_.quirks.late_elections) return {.request = compaction_on(node.index)};
     const bool has_data = !design_.copies.only_first_has_data || node.index == 0;
     const auto back_up = [this, has_data, number = layout.backup](
                              Loop& loop, const Callback<std::string>& done) {
@@ -194,6 +196,15 @@ class ModelTarget final : public Target,
   }
 
  private:
+  std::function<void(Loop&, Callback<std::string>)> compaction_on(int node) const {
+    return [this, node](Loop& loop, const Callback<std::string>& done) {
+      loop.at(loop.now() + design_.quirks.election, [=, this] {
+        if (!store_->group_of(node).leads(node)) return done(environment_error("not the leader"));
+        done(std::string("done"));
+      });
+    };
+  }
+
   void open(Loop& loop, Session session, const Opened& done) {
     loop.post([=, this, &loop] {
       done(make_model_client(design_, loop, *store_on(loop), client_memory_, session));

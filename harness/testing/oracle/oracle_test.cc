@@ -227,6 +227,31 @@ TEST(VerdictOracle, ABackupForTheLeaderCountsOnlyIfItRanThere) {
   }
 }
 
+TEST(VerdictOracle, AnElectionJustAfterAHealExplainsAFailedAction) {
+  const auto [first, last] = seeds_to_run(4);
+  std::vector<FinishedRun> runs;
+  Asked asked{.cases = {R"({"name": "actions", "workload": "register", "min_faults": 20,
+      "nemesis": "compact,partition:leader,pause:leader", "sequences": "none"})"}};
+  asked.runs = &runs;
+  for (uint64_t seed = first; seed <= last; ++seed) {
+    const Design design{.shape = Shape::kQuorum,
+                        .data = Data::kKeys,
+                        .durability = Durability::kSync,
+                        .status = true,
+                        .quirks = {.late_elections = true}};
+    Truth truth;
+    const auto certificate = certify_model(design, seed, truth, asked);
+    ASSERT_TRUE(certificate.ok()) << certificate.error().message;
+    EXPECT_EQ(certificate->verdict(), Status::kValid)
+        << "a late election explains a failed action: seed " << seed << ": "
+        << certificate->assessment.actual.reason;
+  }
+  EXPECT_TRUE(std::ranges::any_of(runs, [](const FinishedRun& run) {
+    const Verdict* actions = run.verdict.find("actions");
+    return actions != nullptr && !actions->counts.empty();
+  })) << "no action has failed";
+}
+
 TEST(VerdictOracle, ABackupIsNotBlamedForANodeThatNeverJoined) {
   const auto [first, last] = seeds_to_run(3);
   const Asked asked{.cases = {R"({"name": "backups", "workload": "register", "fill": 100,

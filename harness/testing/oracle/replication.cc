@@ -83,7 +83,7 @@ void Replication::tick(int node) {
   if (!is_member(node)) return rejoin(node);
   for (int peer = 0; peer < design_.replicas(); ++peer)
     send(node, peer, [this, node, peer] {
-      if (node == leader_ && !hears(peer, node)) nodes_[peer].catching_up = true;
+      if (node == leader_ && !hears(peer, node)) welcome_back(peer);
       nodes_[peer].heard[node] = loop_.now();
     });
   if (design_.elects()) elect();
@@ -94,16 +94,23 @@ void Replication::tick(int node) {
   if (has_log(node)) replicate(node);
 }
 
+void Replication::welcome_back(int node) {
+  nodes_[node].catching_up = true;
+  if (design_.quirks.late_elections && term_ > 1)
+    steps_down_at_ = std::min(steps_down_at_, loop_.now() + design_.quirks.election * 2);
+}
+
 void Replication::elect() {
   int best = -1;
   for (int node = 0; node < design_.replicas(); ++node)
     if (has_quorum(node) && (best < 0 || lag(node) < lag(best))) best = node;
-  if (best < 0 || has_quorum(leader_)) {
+  if (best < 0 || leads(leader_)) {
     election_due_ = kNever;
   } else if (election_due_ == kNever) {
     election_due_ = loop_.now() + design_.quirks.election * rng_.between(1, 6);
   } else if (loop_.now() >= election_due_) {
     leader_ = best;
+    steps_down_at_ = kNever;
     ++term_;
     apply(leader_, lag(leader_));
   }

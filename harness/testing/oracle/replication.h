@@ -34,6 +34,7 @@ class Replication {
   sim::Machine* ready_machine(int node) const;  // null while it is down or starting
   Value status(int node) const;
   int leader() const { return leader_; }
+  bool leads(int node) const { return node == leader_ && has_quorum(node) && !has_stepped_down(); }
   int64_t term() const { return term_; }
   bool is_linked(int a, int b) const;  // by recent heartbeats in both directions
   bool has_quorum(int node) const;
@@ -72,7 +73,9 @@ class Replication {
   };
 
   void send(int from, int to, std::function<void()> deliver);
+  void welcome_back(int node);
   void elect();
+  bool has_stepped_down() const { return loop_.now() >= steps_down_at_; }
   bool is_partly_linked() const;
   void exit_without_leader(int node);
   bool takes_change(int contact);
@@ -101,6 +104,7 @@ class Replication {
   int64_t term_ = 1;
   int64_t first_join_term_ = INT64_MAX;
   Nanos election_due_ = kNever;
+  Nanos steps_down_at_ = kNever;
   Nanos busy_until_;
 };
 
