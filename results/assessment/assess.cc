@@ -71,9 +71,13 @@ class Concluder {
       if (!run.purpose.control_run && !run.purpose.repeats_failure)
         add_new_triggers(run.purpose.avoided, avoided_);
     conclusion_.verdict = Status::kValid;
-    for (const Obligation& obligation : obligations.guarantees)
-      conclusion_.guarantees.push_back(
+    for (const Obligation& obligation : obligations.guarantees) {
+      const GuaranteeResult& row = conclusion_.guarantees.emplace_back(
           assess_guarantee(obligation, obligations, runs, untestable_));
+      if (row.status == Status::kNotTested && !lacks_only_known_triggers(obligation, obligations))
+        conclusion_.untested.push_back(fmt::format(
+            "{} was not fully tested: {}", guarantee_label(row.guarantee, row.level), row.reason));
+    }
     conclusion_.inventory = with_statuses(inventory, runs, conclusion_.guarantees);
   }
 
@@ -102,6 +106,19 @@ class Concluder {
   }
 
  private:
+  // Whoever lists a trigger has decided to do without it, so that gap is no reservation.
+  bool lacks_only_known_triggers(Obligation obligation, const Obligations& all) const {
+    const auto is_listed = [&](FaultEffect fault) {
+      const auto reason = untestable_.reasons.find(fault);
+      return reason != untestable_.reasons.end() && reason->second == kAvoidsFailure &&
+             std::ranges::any_of(known_, [&](const Trigger& trigger) {
+               return names_fault(trigger, required_fault_name(fault), fault);
+             });
+    };
+    return std::erase_if(obligation.faults, is_listed) > 0 &&
+           assess_guarantee(obligation, all, runs_, untestable_).status == Status::kValid;
+  }
+
   bool worsen(Status status, std::string_view lead, std::vector<std::string> names) {
     if (names.empty() || status <= conclusion_.verdict) return false;
     conclusion_.verdict = status;
@@ -285,17 +302,14 @@ class Concluder {
 
   void add_reservations() {
     if (const auto pairs = missed_pairs(); conclusion_.inventory.binding && !pairs.empty())
-      conclusion_.untested.push_back(
+      conclusion_.untested.insert(
+          conclusion_.untested.begin(),
           "combinations of faults with declared actions were not reached: " + listed(pairs));
     conclusion_.unchecked = reservations_of_runs(runs_);
     if (std::string line = tracer_reservation(runs_); !line.empty())
       conclusion_.unchecked.push_back(std::move(line));
     if (std::string rate = worst_error_rate(runs_); !rate.empty())
       conclusion_.unchecked.push_back(std::move(rate));
-    for (const GuaranteeResult& row : conclusion_.guarantees)
-      if (row.status == Status::kNotTested)
-        conclusion_.untested.push_back(fmt::format(
-            "{} was not fully tested: {}", guarantee_label(row.guarantee, row.level), row.reason));
   }
 
   const RunList runs_;

@@ -92,7 +92,6 @@ jobs:
           restore-keys: assay-trends-
       - run: assay merge nightly/slice-*/* --known-failures "$KNOWN_FAILURES" --state assay-state.json -o nightly/merged
       # The gate. With a workload program, add --model FILE.
-      # Drop --strict while a known failure's trigger leaves a guarantee untested.
       - run: assay verify nightly/merged --strict --known-failures "$KNOWN_FAILURES" --time-limit 1h
       - if: always()
         uses: actions/cache/save@v5

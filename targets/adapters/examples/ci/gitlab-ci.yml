@@ -60,7 +60,6 @@ assay-merge:
   script:
     - assay merge nightly/slice-*/* --known-failures "$KNOWN_FAILURES" --state assay-state.json -o nightly/merged || code=$?
     # The gate. With a workload program, add --model FILE.
-    # Drop --strict while a known failure's trigger leaves a guarantee untested.
     - assay verify nightly/merged --strict --known-failures "$KNOWN_FAILURES" --time-limit 1h || code=${code:-$?}
     # The last 30 nights give trends/index.html. It reads no history, so a stub of each will do.
     - night=trends/$(date -u +%Y%m%dT%H%M%SZ)
