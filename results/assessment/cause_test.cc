@@ -65,6 +65,21 @@ TEST_F(CauseTest, ALikelyTriggerIsProposedButNotReported) {
   EXPECT_EQ(triggers_text(proposed().triggers()), "pause");
 }
 
+TEST_F(CauseTest, NoEntryListsTheFingerprintOfAnotherFailure) {
+  add(2, {kPause}, true);
+  const RunFinding crash = runs_[0].findings[0];
+  runs_[0].findings.push_back(
+      {.fingerprint = crash.fingerprint, .consequence = true, .check = "workload/ttl"});
+  runs_.push_back(testing_evidence::failing(testing_evidence::violation("workload/ttl")));
+  runs_.back().faults.clear();
+  EXPECT_THAT(group_failures(runs_, {}).at(0).fingerprints, testing::ElementsAre("workload/ttl"));
+  const FailureSummary summary = summarize_failures(runs_, {});
+  ASSERT_EQ(summary.size(), 2);
+  for (const FailureGroup& group : summary)
+    EXPECT_THAT(group.proposal,
+                testing::HasSubstr(fmt::format(R"("symptoms": ["{}"])", group.entry.fingerprint)));
+}
+
 TEST_F(CauseTest, IsNotDrawnFromOneRareFailure) {
   add(1, {kPause, kKill}, true);
   add(6, {kPause, kKill}, false);
@@ -115,8 +130,16 @@ TEST(LeftOut, IsAGapUnlessAKnownFailureHasThatTrigger) {
   const Assessment listed = assess(obligations, {&run, 1}, known);
   EXPECT_EQ(listed.actual.verdict, Status::kVacuous);
   EXPECT_EQ(listed.apart_from_known.verdict, Status::kValid);
-  EXPECT_THAT(listed.apart_from_known.reservations(),
+  EXPECT_THAT(listed.actual.reservations(),
               testing::Contains(testing::HasSubstr("power-loss (left out to avoid a failure)")));
+  EXPECT_THAT(listed.apart_from_known.reservations(), testing::IsEmpty());
+
+  Obligations more = obligations;
+  more.guarantees[0].faults.push_back(FaultEffect::kPause);
+  const UntestableFaults no_pauses{{{FaultEffect::kPause, "no signals"}}, {"pause"}};
+  EXPECT_THAT(assess(more, {&run, 1}, known, no_pauses).apart_from_known.reservations(),
+              testing::Contains(testing::HasSubstr("pause (not possible here)")));
+
   known.entries[0].expired = true;
   EXPECT_EQ(assess(obligations, {&run, 1}, known).apart_from_known.verdict, Status::kVacuous);
 }

@@ -38,8 +38,9 @@ std::optional<KnownFailure> entry_of_failure(const Failure& failure,
   std::vector<RunEvidence> runs;
   for (const RunEvidence& run : all) {
     if (run.findings.empty()) continue;
+    // A consequence has the fingerprint of its cause, and would excuse that failure too.
     std::erase_if(runs.emplace_back(run).findings, [&](const RunFinding& finding) {
-      return std::ranges::count(failure.symptoms, symptom_of(finding)) == 0;
+      return finding.consequence || std::ranges::count(failure.symptoms, symptom_of(finding)) == 0;
     });
   }
   auto entry = proposed_entry(runs, known);

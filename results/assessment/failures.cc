@@ -69,7 +69,8 @@ Failure failure_of(const Group& group, std::span<const RunEvidence> runs) {
         clusters.insert(one.run->cluster()).second)
       failure.runs.push_back(
           {one.run->name, one.run->run_folder, one.finding->witness, one.run->cluster()});
-    if (std::ranges::count(failure.fingerprints, one.finding->fingerprint) == 0)
+    const bool is_borrowed = one.finding->consequence && !failure.fingerprints.empty();
+    if (!is_borrowed && std::ranges::count(failure.fingerprints, one.finding->fingerprint) == 0)
       failure.fingerprints.push_back(one.finding->fingerprint);
     failure.violates.insert(one.finding->violates.begin(), one.finding->violates.end());
   };
