@@ -169,8 +169,7 @@ class RoundRunner {
     };
     options.on_attempt = [&, round](const RunAttempt& attempt) {
       auto kept = keep_run(plan, attempt, round);
-      if (const Nanos limit = time_of(round).limit; has_new_failure_ && limit != kNever)
-        plan.schedule().end_by(limit - std::min(time_to_explain(), budget_ / 4));
+      if (is_violation(attempt.outcome())) leave_time_to_explain(plan, round);
       if (kept && !must_stop()) kept = add_cases_beside_soak(plan);
       if (!kept) error_ = kept.error();
       if (has_new_failure_ && executor_.now() >= time_of(round).deadline) plan.stop_making_up();
@@ -310,20 +309,32 @@ class RoundRunner {
                              : Nanos{};
   }
 
-  // They owe nothing, so neither their time nor a signal leaves the suite incomplete.
+  // A suite that fails keeps its time, so optional test cases make way for the reruns.
+  void leave_time_to_explain(RoundPlan& plan, int round) {
+    const Nanos time = budget_ == kNever ? Nanos{} : std::min(time_to_explain(), budget_ / 4);
+    if (time > Nanos{} && !follow_ups_.controls(detours_.failures()).empty())
+      plan.schedule().end_by(time_of(round).deadline - time);
+  }
+
+  // They owe nothing, so neither their time nor a signal leaves the suite incomplete. Once the
+  // suite's time is up, each failure gets only its first.
   void run_controls() {
     const Nanos limit = std::min(executor_.now() + time_to_explain(), time_of(0).limit);
     if (limit <= executor_.now()) return;
-    const std::vector<SuiteCell> runs = follow_ups_.controls();
+    const std::vector<SuiteCell> runs = follow_ups_.controls(detours_.failures());
     if (runs.empty()) return;
-    console_.note(fmt::format(
-        "diagnostic reruns on ext4, for up to {} (--control-time)",
-        format_duration(seconds(to_ms(limit - executor_.now() + milliseconds(500)) / 1000))));
-    Schedule schedule({.deadline = limit, .parallel = static_cast<double>(jobs_.most)});
-    for (size_t i = 0; i < runs.size(); ++i)
+    console_.note("diagnostic reruns on ext4 (--control-time)");
+    Schedule schedule({.deadline = std::min(limit, time_of(0).deadline),
+                       .parallel = static_cast<double>(jobs_.most),
+                       .slowdown = slowdown_});
+    std::set<std::string> repeated;
+    for (size_t i = 0; i < runs.size(); ++i) {
+      const std::string of = runs[i].purpose.control_run.value_or(ControlRun()).of;
       schedule.add({.index = i,
                     .expected = runs[i].duration,
-                    .at_least = least_duration(runs[i].cell.spec)});
+                    .at_least = least_duration(runs[i].cell.spec),
+                    .required = repeated.insert(of).second});
+    }
     SuiteOptions options{.label = "controls",
                          .jobs = jobs_,
                          .schedule = &schedule,

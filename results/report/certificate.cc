@@ -55,6 +55,11 @@ Document guarantees(const Certificate& certificate, const std::vector<Certificat
   return part;
 }
 
+std::string faults_text(const CertificateCell& run) {
+  const Triggers& avoided = run.evidence.purpose.avoided;
+  return run.faults + (avoided.empty() ? "" : ", without " + triggers_text(avoided));
+}
+
 Document test_cases(const Certificate& certificate) {
   Rows cases{{"test case", "verdict", "target", "workload", "nodes", "faults", "ok", "fail", "info",
               "note"}};
@@ -65,7 +70,7 @@ Document test_cases(const Certificate& certificate) {
     (run.control_for ? controls : cases)
         .push_back({run_link(row.name, run.run_folder),
                     Span{.text = attempt_verdict(run), .style = "word"}, run.target, run.workload,
-                    run.nodes > 0 ? grouped(run.nodes) : "", run.faults, grouped(run.ok),
+                    run.nodes > 0 ? grouped(run.nodes) : "", faults_text(run), grouped(run.ok),
                     grouped(run.fail), grouped(run.info), attempt_note(run)});
     if (run.status() != Status::kNotRun &&
         (run.control_for || !attempt_passed(run) || !run.earlier_attempts.empty()))
@@ -146,8 +151,7 @@ std::string certificate_html(const Certificate& certificate) {
   using namespace report;
   const std::string title =
       fmt::format("{}: {} {}", certificate.simulated ? "Simulated certificate" : "Certificate",
-                  certificate.target,
-                  headline_style(certificate));
+                  certificate.target, headline_style(certificate));
   return fmt::format(
       "{}{}<main{}>\n{}</main>\n{}", page_start(title, certificate_page::kPageStyle),
       certificate.stories.empty() ? "" : svg_definitions(),

@@ -25,6 +25,17 @@ bool shows_before_any_fault(const CertificateCell& run, const std::string& finge
          });
 }
 
+// A trial of the tracer says nothing about the wrong answers beside its crash.
+bool is_about_other_crash(Control control, const CertificateCell& original,
+                          const std::string& fingerprint) {
+  bool has_crash = false;
+  for (const RunFinding& finding : original.evidence.findings) {
+    if (finding.is_crash() && finding.fingerprint == fingerprint) return false;
+    has_crash |= finding.is_crash();
+  }
+  return has_crash && (control == Control::kUntraced || control == Control::kAgain);
+}
+
 bool had_faults(const CertificateCell& run) {
   return std::ranges::any_of(run.evidence.faults,
                              [](const FaultTally& fault) { return fault.first != kNever; });
@@ -55,6 +66,7 @@ std::string controls_sentence(const Certificate& certificate, const std::string&
     if (!run.evidence.purpose.is_diagnostic() || run.status() == Status::kNotRun) continue;
     const auto original = std::ranges::find(certificate.cells, purpose->of, &CertificateCell::id);
     if (original == certificate.cells.end() || !has_finding(*original, fingerprint)) continue;
+    if (is_about_other_crash(purpose->control, *original, fingerprint)) continue;
     ControlCount& count = counts[purpose->control];
     count.add(run.evidence, fingerprint);
     if (purpose->control != Control::kNoFaults && run.faults != original->faults)

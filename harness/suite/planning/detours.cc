@@ -43,6 +43,7 @@ std::vector<SuiteCell> Detours::seeking_runs(const Suite& suite,
   std::vector<SuiteCell> runs, cells = suite.cells;
   for (const SuiteCell& cell : suite.cells)
     cells.insert(cells.end(), cell.members.begin(), cell.members.end());
+  std::vector<std::pair<std::string, Triggers>> sought;
   for (const KnownFailure& entry : known_.entries) {
     if (entry.expired || entry.triggers.empty()) continue;
     const auto is_named = [&](const SuiteCell& cell) { return cell.cell.id == entry.seek; };
@@ -53,6 +54,9 @@ std::vector<SuiteCell> Detours::seeking_runs(const Suite& suite,
                spec_avoiding(cell.cell.spec, entry.triggers);
       });
     if (found == cells.end() || found->control_for) continue;
+    const std::pair goal(found->cell.id, entry.triggers);
+    if (std::ranges::count(sought, goal) > 0) continue;  // one run serves both entries
+    sought.push_back(goal);
     SuiteCell run = detours::alone(*found);
     run.name = run.cell.id += fmt::format(".known-{}", &entry - known_.entries.data() + 1);
     run.purpose.repeats_failure = true;

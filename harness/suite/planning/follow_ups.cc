@@ -3,8 +3,20 @@
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
+#include "nemesis/nemesis.h"
 
 namespace assay {
+namespace follow_ups {
+namespace {
+
+bool may_be_power_loss(const Trigger& trigger) {
+  const Nemesis* nemesis = trigger.is_fault() ? find_nemesis(trigger.item.name) : nullptr;
+  return nemesis != nullptr &&
+         std::ranges::count(effects_within(FaultEffect::kPowerLoss), nemesis->traits().effect) > 0;
+}
+
+}  // namespace
+}  // namespace follow_ups
 
 std::vector<SuiteCell> FollowUps::after(const SuiteCell& cell) {
   std::vector<SuiteCell> runs;
@@ -54,12 +66,16 @@ std::vector<FailedCase> FollowUps::failed_cases() const {
   return failed;
 }
 
-std::vector<SuiteCell> FollowUps::controls() const {
+std::vector<SuiteCell> FollowUps::controls(std::span<const Failure> traced) const {
+  std::set<std::string> settled = on_ext4_;
+  for (const Failure& failure : traced)
+    if (const auto& cause = failure.cause.presumed;
+        cause && std::ranges::none_of(cause->triggers, follow_ups::may_be_power_loss))
+      settled.insert(failure.fingerprints.begin(), failure.fingerprints.end());
   std::vector<FailedCase> failed = failed_cases();
   for (FailedCase& one : failed)
-    std::erase_if(one.run.findings, [this](const RunFinding& finding) {
-      return on_ext4_.contains(finding.fingerprint);
-    });
+    std::erase_if(one.run.findings,
+                  [&](const RunFinding& finding) { return settled.contains(finding.fingerprint); });
   std::vector<SuiteCell> runs = plan_ext4_runs(request_, failed, known_);
   std::erase_if(runs, [this](const SuiteCell& run) {
     const CertificateCell* record = records_.find(run.cell.id);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <set>
+#include <span>
 #include <vector>
 
 #include "harness/suite/planning/controls.h"
@@ -29,8 +30,9 @@ class FollowUps {
   // - A crash or a harness failure may be the tracer's.
   // No trial of the tracer goes on once the control runs have taken `time` together.
   std::vector<SuiteCell> after(const SuiteCell& cell);
-  // Those that only explain the failures so far, and have not run.
-  std::vector<SuiteCell> controls() const;
+  // Those that only explain the failures so far, and have not run. The first one of each failure
+  // comes first. `traced` are the failures as far as their triggers are known.
+  std::vector<SuiteCell> controls(std::span<const Failure> traced) const;
   Nanos spent() const { return spent_; }
   const TracerTrials& trials() const { return trials_; }
 

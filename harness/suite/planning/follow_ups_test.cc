@@ -11,6 +11,7 @@
 #include "harness/suite/rounds.h"
 #include "harness/testing/testing_executor.h"
 #include "nemesis/faults/ext4.h"
+#include "results/report/failure_causes.h"
 #include "results/testing/temp_folder.h"
 #include "results/testing/testing_evidence.h"
 
@@ -38,16 +39,24 @@ class FollowUpsTest : public ::testing::Test {
       Verdict audit = audit_;
       if (selects_ext4(test_case.spec.set) || test_case.id == "no-disk") audit.counts.clear();
       if (test_case.spec.nemesis && test_case.spec.nemesis->empty()) audit = {.name = audit.name};
-      Verdict verdict = testing_evidence::run_with({audit});
+      std::erase_if(audit.faults, [&](const FaultTally& fault) {
+        const auto& faults = test_case.spec.nemesis;
+        return steers_ && faults && std::ranges::count(*faults, fault.kind, &FaultSpec::kind) == 0;
+      });
+      Verdict verdict = testing_evidence::run_with({audit, {.name = "node-exits"}});
       if (failing.contains(test_case.id))
         verdict.add(testing_evidence::violation("node-exits", {"code 1", seconds(2), seconds(2)}));
       return verdict;
     });
     request_.profile = *parse_profile(fmt::format(R"({{"cases": [{}]}})", cases), "p.json");
+    request_.profile.target_time = target_time_;
     Console console({.verbosity = -1});
     const TempFolder out;
-    const RoundsOptions options{
-        .folder = out.path(), .jobs = 1, .control_time = control_time_, .explains = true};
+    const RoundsOptions options{.folder = out.path(),
+                                .jobs = 1,
+                                .control_time = control_time_,
+                                .explains = true,
+                                .steers = steers_};
     const auto first = run_rounds(request_, options, executor, console);
     EXPECT_TRUE(first.ok()) << first.error().message;
     const auto resumed = run_rounds(request_, options, executor, console);
@@ -57,6 +66,8 @@ class FollowUpsTest : public ::testing::Test {
 
   TempFolder folder_;
   Nanos control_time_ = seconds(3600);
+  std::optional<Nanos> target_time_;
+  bool steers_ = false;  // then a run has only the faults of its spec
   CertifyRequest request_{.target = folder_ / "store.json"};
   Verdict audit_{.name = "non-vacuity",
                  .counts = {{"first_modelled_power_loss_ms", 1000}},
@@ -71,6 +82,23 @@ TEST_F(FollowUpsTest, EachFingerprintIsTriedOnExt4Once) {
   for (const std::string& page : {certificate_summary(made, {.width = 1000}),
                                   certificate_html(made), certificate_markdown(made)})
     EXPECT_THAT(page, ::testing::HasSubstr("2 of 3 runs on ext4"));
+}
+
+TEST_F(FollowUpsTest, AFailureWithAnotherTriggerIsNotRepeated) {
+  steers_ = true;
+  audit_.faults = {{"power-loss", FaultEffect::kPowerLoss, 1, 1, seconds(1)},
+                   {"pause", FaultEffect::kPause, 1, 1, milliseconds(1500)}};
+  const Certificate made = run(R"({"name": "a", "nemesis": "power-loss,pause"},
+      {"name": "b", "nemesis": "power-loss"}, {"name": "c", "nemesis": "power-loss"},
+      {"name": "d", "nemesis": "power-loss"}, {"name": "e", "nemesis": "power-loss"})",
+                               {"a"});
+  EXPECT_EQ(runs_on_ext4(made), 0);
+  EXPECT_THAT(certificate_html(made), ::testing::HasSubstr("power-loss,pause, without pause"));
+}
+
+TEST_F(FollowUpsTest, OnceTheTimeIsUpAFailureGetsOneRunOnExt4) {
+  target_time_ = seconds(1);
+  EXPECT_EQ(runs_on_ext4(run(kPlain, {"a"})), 1);
 }
 
 TEST_F(FollowUpsTest, AMissOnExt4ExcusesNothing) {
@@ -186,10 +214,12 @@ TEST_F(TracerTrialsTest, WhatFailsOnlyTracedIsNotHeldAgainstTheStore) {
 }
 
 TEST_F(TracerTrialsTest, AWrongAnswerStands) {
-  EXPECT_EQ(certified([](const TestCase& run) {
-              return run.spec.code_coverage ? with({"node-exits", "durable"}) : with({});
-            }).verdict(),
-            Status::kInvalid);
+  const Certificate made = certified([](const TestCase& run) {
+    return run.spec.code_coverage ? with({"node-exits", "durable"}) : with({});
+  });
+  EXPECT_EQ(made.verdict(), Status::kInvalid);
+  EXPECT_THAT(report::controls_sentence(made, "lost-write"),
+              testing::Not(testing::HasSubstr("showed again")));
 }
 
 TEST_F(TracerTrialsTest, ACrashStandsIfAnyRunOfTheTrialDisagrees) {

@@ -47,7 +47,7 @@ std::optional<SuiteCell> TracerTrials::after(const SuiteCell& cell, const Certif
     return std::nullopt;
   }
   if (!broke || cell.purpose.repeats_failure || tried_.size() == kTrialsMax) return std::nullopt;
-  const auto untraced = untraced_spec(cell.cell.spec);
+  const auto untraced = untraced_spec(without_other_workloads(cell.cell.spec));
   if (!traced || !untraced || !tried_.insert(crashes).second) return std::nullopt;
   Trial trial{cell, std::move(crashes)};
   trial.original.cell.spec = *untraced;
