@@ -25,20 +25,24 @@ bool can_explain(Harm cause, Harm effect) {
 
 // Whether the group explains a symptom: it can, and it shows on at least half of the symptom's
 // clusters that looked for it. Hashes differ so readily that they must never differ without it.
-// What needs no fault is not explained by what has always followed one.
+// What came before any fault is not explained by what followed one in all of those clusters.
 bool explains(const Group& group, const Symptom& symptom, const Occurrences& seen,
               std::span<const RunEvidence> runs) {
-  std::set<std::string> checks, with_cause, looked;
-  bool needs_fault = true;
+  std::set<std::string> checks, with_cause, with_early_cause, looked;
   for (const auto& [cause, occurrences] : group) {
     if (!can_explain(cause.harm, symptom.harm)) continue;
     for (const Occurrence& one : occurrences) {
       checks.insert(one.finding->check);
       with_cause.insert(one.run->cluster());
-      needs_fault &= !one.is_before_faults();
+      if (one.is_before_faults()) with_early_cause.insert(one.run->cluster());
     }
   }
-  if (needs_fault && std::ranges::any_of(seen, &Occurrence::is_before_faults)) return false;
+  const auto is_early_with_cause = [&](const Occurrence& one) {
+    return one.is_before_faults() && with_early_cause.contains(one.run->cluster());
+  };
+  if (std::ranges::any_of(seen, &Occurrence::is_before_faults) &&
+      std::ranges::none_of(seen, is_early_with_cause))
+    return false;
   for (const RunEvidence& run : runs)
     if (std::ranges::any_of(checks, [&](const auto& check) { return run.checks.contains(check); }))
       looked.insert(run.cluster());
@@ -57,7 +61,7 @@ bool explains(const Group& group, const Symptom& symptom, const Occurrences& see
 Failure failure_of(const Group& group, std::span<const RunEvidence> runs) {
   // The simplest account: no fault, no other violation that explains it, and a wrong value.
   const Occurrence example = std::ranges::min(group.begin()->second, {}, [](const Occurrence& one) {
-    return std::tuple(one.run->purpose.is_diagnostic(), !one.is_before_faults(),
+    return std::tuple(!one.is_before_faults(), one.run->purpose.is_diagnostic(),
                       one.finding->consequence, !kind_of_finding(*one.finding).is_of_content);
   });
   Failure failure{.example = *example.finding, .needs_no_fault = example.is_before_faults()};

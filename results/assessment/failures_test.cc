@@ -69,6 +69,14 @@ TEST(Failures, WhatNeedsNoFaultIsNotExplainedByWhatFollowsOne) {
   EXPECT_TRUE(failures[1].needs_no_fault);
 }
 
+TEST(Failures, NorByWhatNeededNoFaultOnlyInAnotherRun) {
+  const Verdict early_loss = seen("durable", "", milliseconds(1));
+  const Verdict early_expiry = seen("workload/ttl", "", milliseconds(1));
+  EXPECT_THAT(harms_of({{kLost, early_expiry}, {early_loss}}),
+              ElementsAre(Harm::kLostWrite, Harm::kWorkload));
+  EXPECT_THAT(harms_of({{early_loss, early_expiry}}), ElementsAre(Harm::kLostWrite));
+}
+
 TEST(Failures, HashesJoinALostWriteOnlyIfTheyNeverDifferWithoutIt) {
   EXPECT_THAT(harms_of({{kHashes, kLost}}), ElementsAre(Harm::kLostWrite));
   EXPECT_THAT(harms_of({{kHashes, kLost}, {kHashes}}),
