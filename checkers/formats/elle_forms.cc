@@ -67,6 +67,17 @@ Op ElleForms::invocation_of(const Op& completion) {
   return op;
 }
 
+const TxnSteps& ElleForms::invocation_of(const TxnSteps& completion) {
+  invoked_ = completion;
+  const auto null = static_cast<uint32_t>(invoked_.values.size());
+  for (TxnStep& step : invoked_.steps) {
+    if (step.kind != StepKind::kRead) continue;
+    invoked_.values.emplace_back();
+    step = {.key = step.key, .first = null, .count = 1};
+  }
+  return invoked_;
+}
+
 void ElleForms::describe(HistoryHeader& header) const {
   Value::Array unrecorded;
   if (lacks_invocations_) unrecorded.emplace_back("realtime");

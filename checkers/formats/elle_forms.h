@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "checkers/history/history.h"
+#include "checkers/history/txn_steps.h"
 
 namespace assay {
 
@@ -19,12 +19,14 @@ class ElleForms {
   // If so, each line needs invocation_of() before it.
   bool lacks_invocations() const { return lacks_invocations_; }
   static Op invocation_of(const Op& completion);
+  const TxnSteps& invocation_of(const TxnSteps& completion);  // until the next call
   void describe(HistoryHeader& header) const;
 
  private:
   bool has_started_ = false, lacks_invocations_ = false, lacks_processes_ = false;
   bool is_open_ = false;
   int64_t completed_ = 0;
+  TxnSteps invoked_;
 };
 
 }  // namespace assay

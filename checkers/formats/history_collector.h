@@ -21,6 +21,10 @@ class HistoryCollector {
     has_content_ = true;
     return {};
   }
+  Result<void> add(const Op& op, Place place, const TxnSteps& steps) {  // not as the first
+    const Result<void> added = builder_.add(op, place, steps);
+    return added ? added : error(place, added.error().message);
+  }
   void set_header(HistoryHeader header) {
     builder_.set_header(std::move(header));
     has_content_ = true;

@@ -151,7 +151,9 @@ ASSAY_INLINE bool LineScanner::once(Field field) {
   return true;
 }
 
-bool LineScanner::scan(std::string_view line, Op& op) {
+bool LineScanner::scan(std::string_view line, Op& op, TxnSteps* flat) {
+  flat_ = flat;
+  if (flat != nullptr) flat->steps.clear();
   if (line.size() < 8) return false;  // next8() looks back
   at_ = line.data();
   end_ = at_ + line.size();
@@ -205,7 +207,7 @@ ASSAY_INLINE bool LineScanner::known_field(Op& op, bool& taken) {
       if (name("\"key\"")) return once(kKey) && key(op.key);
       break;
     case 'v':
-      if (name("\"value\"")) return once(kValue) && value(op.value, 1);
+      if (name("\"value\"")) return once(kValue) && steps_or_value(op.value);
       break;
     case 'n':
       if (name("\"node\"")) return once(kNode) && symbol(op.node);
@@ -436,6 +438,56 @@ bool LineScanner::value(Value& value, size_t depth) {
     default:
       return number(value);
   }
+}
+
+bool LineScanner::steps_or_value(Value& value) {
+  if (const char* start = at_; flat_ != nullptr && eat('[')) {
+    if (steps(*flat_)) return true;
+    flat_->steps.clear();
+    at_ = start;
+  }
+  return this->value(value, 1);
+}
+
+// An integer, null or a string, and the spaces around it.
+ASSAY_INLINE bool LineScanner::scalar(Scalar& scalar) {
+  spaces();
+  if (literal("null")) {
+    scalar = {};
+  } else if (Symbol text; at_ != end_ && *at_ == '"') {
+    if (!symbol(text)) return false;
+    scalar = plain_scalar(text).value_or(Scalar());
+  } else {
+    scalar.kind = zero_.kind;
+    if (!integer(scalar.bits)) return false;
+  }
+  spaces();
+  return true;
+}
+
+// After the first bracket.
+bool LineScanner::steps(TxnSteps& flat) {
+  flat.values.clear();
+  do {
+    spaces();
+    const bool is_read = literal("[\"r\","), is_write = !is_read && literal("[\"w\",");
+    if (!is_read && !is_write && !literal("[\"append\",")) return false;
+    TxnStep& step = flat.steps.emplace_back();
+    step.kind = is_read ? StepKind::kRead : is_write ? StepKind::kWrite : StepKind::kAppend;
+    step.first = static_cast<uint32_t>(flat.values.size());
+    if (!scalar(step.key) || !eat(',')) return false;
+    spaces();
+    step.is_list = eat('[');
+    if (!step.is_list || !eat(']')) {
+      do {
+        if (!scalar(flat.values.emplace_back())) return false;
+      } while (step.is_list && eat(','));
+      if (step.is_list && !eat(']')) return false;
+    }
+    step.count = static_cast<uint32_t>(flat.values.size()) - step.first;
+    if (!eat(']')) return false;
+  } while (eat(','));
+  return eat(']');
 }
 
 bool LineScanner::array(Value& value, size_t depth) {

@@ -10,13 +10,15 @@
 #include <string_view>
 
 #include "checkers/history/op.h"
+#include "checkers/history/txn_steps.h"
 
 namespace assay {
 
 class LineScanner {
  public:
   // False: not taken, and op holds nothing of use.
-  bool scan(std::string_view line, Op& op);
+  // A value that is a usual list of steps goes to `flat` instead, if given; otherwise that is empty.
+  bool scan(std::string_view line, Op& op, TxnSteps* flat = nullptr);
   // The same for any object, as another tool may have written it.
   bool scan_members(std::string_view text, Value::Object& members);
   // Of the line that was taken last.
@@ -40,6 +42,9 @@ class LineScanner {
   bool integer(int64_t& number);
   bool number(Value& value);
   bool value(Value& value, size_t depth);
+  bool steps_or_value(Value& value);
+  bool steps(TxnSteps& flat);
+  bool scalar(Scalar& scalar);
   bool array(Value& value, size_t depth);
   bool object(Value& value, size_t depth);
   bool members(Value::Object& members, size_t depth);
@@ -64,6 +69,8 @@ class LineScanner {
   const char* end_ = nullptr;
   uint32_t seen_ = 0;
   Value::Object extra_;
+  TxnSteps* flat_ = nullptr;
+  Scalar zero_ = plain_scalar(0).value_or(Scalar());
   std::array<Known, size_t{1} << kKnownBits> known_;
 };
 

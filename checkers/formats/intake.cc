@@ -108,7 +108,7 @@ Result<void> Intake::add_record(const Value& record, const JsonColumns& columns,
 
 void ScannedRecord::scan(LineScanner& scanner, std::string_view text, Form wanted) {
   const bool is_taken = wanted == Form::kLine
-                            ? scanner.scan(text, op)
+                            ? scanner.scan(text, op, &steps)
                             : wanted == Form::kMembers && scanner.scan_members(text, members);
   form = is_taken ? wanted : Form::kNone;
   if (form == Form::kLine) spelling = {scanner.had_value(), scanner.had_numeric_key()};
@@ -122,11 +122,34 @@ ScannedRecord::Form Intake::usual_form() const {
 
 std::optional<Result<void>> Intake::add_scanned(ScannedRecord& record, Place place) {
   if (record.form == ScannedRecord::Form::kNone || record.form != usual_form()) return std::nullopt;
-  if (record.form == ScannedRecord::Form::kLine)
-    return respell(record.op) ? std::optional(add(record.op, record.spelling, place))
-                              : std::nullopt;
+  if (record.form == ScannedRecord::Form::kLine) {
+    if (!respell(record.op)) return std::nullopt;
+    return record.steps.steps.empty() ? add(record.op, record.spelling, place)
+                                      : add_steps(record, place);
+  }
   return fields_.read_usual(record.members, lines_) ? std::optional(add_lines(place))
                                                     : std::nullopt;
+}
+
+// Building a Value would take most of a transaction's time. It is needed only for the first one,
+// and where the line may be held back or become another operation.
+Result<void> Intake::add_steps(ScannedRecord& record, Place place) {
+  Op& op = record.op;
+  const bool is_transaction = op.process.is_client() && options_.renames.empty() &&
+                              (op.f == f::txn || (trusted_ && is_multi_step(op.f)));
+  const bool is_passed_at_once = origin_ == HistoryOrigin::kAssay && keys_.is_transparent() &&
+                                 held_.empty() && (time_unit_ns_ != 0 || op.time.count < 0);
+  if (!is_transaction || !is_passed_at_once || !std::exchange(has_audited_steps_, true)) {
+    std::string bytes;
+    pack_flat_steps(record.steps, bytes);
+    op.value = unpack_steps(bytes.data());
+    return add(op, record.spelling, place);
+  }
+  steps_ = &record.steps;
+  record.spelling.has_value = false;  // or the audit would take it for a null that is spelt out
+  Result<void> added = add(op, record.spelling, place);
+  steps_ = nullptr;
+  return added;
 }
 
 std::optional<Result<void>> Intake::add_usual(std::string_view text, Place place) {
@@ -217,6 +240,10 @@ Result<void> Intake::pass(Op& op, double time_fraction, Place place) {
               Nanos{std::llround(time_fraction * static_cast<double>(time_unit_ns_))};
   }
   number(op);
+  if (steps_ != nullptr) {
+    const bool is_supplied = op.type == OpType::kInvoke && elle_.lacks_invocations();
+    return collector_.add(op, place, is_supplied ? elle_.invocation_of(*steps_) : *steps_);
+  }
   return keys_.is_transparent() ? collector_.add(op, place) : keys_.add(std::move(op), place);
 }
 

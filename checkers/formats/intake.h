@@ -23,6 +23,7 @@ struct ScannedRecord {
   enum class Form : uint8_t { kNone, kLine, kMembers };
   Form form = Form::kNone;
   Op op;
+  TxnSteps steps;  // if there are any, they are the value of `op`
   LineSpelling spelling;
   Value::Object members;
 
@@ -71,6 +72,7 @@ class Intake {
     Place place;
   };
   Result<void> expect_shape(Shape shape, Place place);
+  Result<void> add_steps(ScannedRecord& record, Place place);
   Result<void> add_lines(Place place);  // of lines_
   Result<void> check_mapping(Place end);
   bool is_for_program() const { return options_.read_for != ReadFor::kBuiltInModel; }
@@ -102,6 +104,8 @@ class Intake {
   std::vector<ForeignLine> lines_;
   LineScanner scanner_;
   ScannedRecord scanned_;
+  const TxnSteps* steps_ = nullptr;  // of the line being added, in place of its value
+  bool has_audited_steps_ = false;
   std::unordered_map<int64_t, Symbol> renamed_;  // the f of open transactions, by process
 };
 

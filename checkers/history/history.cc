@@ -501,6 +501,7 @@ struct HistoryBuilder::Pairing {
   size_t times_back = 0;
   bool any_time_order = false;
   std::string first_time_back;
+  const TxnSteps* steps = nullptr;  // of the line being added, in place of its value
 
   uint32_t& open_of(Process process) {
     constexpr int64_t kSmall = 1 << 20;
@@ -537,7 +538,8 @@ struct HistoryBuilder::Pairing {
   uint32_t composite(const Value& value);
   Slot slot_of(const Value& value);
   Slot slot_of_line(const Op& line);
-  Slot packed_slot(SlotKind kind, bool (*pack)(const Value&, std::string&), const Value& value);
+  template <typename Pack>
+  Slot packed_slot(SlotKind kind, Pack pack, const Value& value);
 };
 
 // Whose answer carries what was asked for, or nothing.
@@ -765,7 +767,7 @@ void HistoryBuilder::Pairing::set_argument(uint32_t id, const Op& line) {
   Record& record = store.record(id);
   Slot first;
   Slot second;
-  if (!scalar_slot(line.value, first)) {
+  if (steps != nullptr || !scalar_slot(line.value, first)) {
     // Only of a cas: any other [a,b] may meet an equal value elsewhere, and needs its number.
     record.argument_is_pair = line.f == f::cas && is_pair(line.value) &&
                               scalar_slot(line.value.as_array()[0], first) &&
@@ -821,17 +823,25 @@ Slot HistoryBuilder::Pairing::slot_of(const Value& value) {
 }
 
 Slot HistoryBuilder::Pairing::slot_of_line(const Op& line) {
+  if (steps != nullptr) {
+    store.has_append_steps |= std::ranges::count(steps->steps, StepKind::kAppend, &TxnStep::kind) > 0;
+    const auto pack = [this](const Value&, std::string& block) {
+      pack_flat_steps(*steps, block);
+      return true;
+    };
+    return packed_slot(SlotKind::kSteps, pack, line.value);
+  }
   if (line.f == f::log_poll && line.type == OpType::kOk)
     return packed_slot(SlotKind::kRecords, pack_records, line.value);
-  if ((line.f != f::txn && line.f != f::list_txn) || !line.value.is_array()) return slot_of(line.value);
+  if ((line.f != f::txn && !is_multi_step(line.f)) || !line.value.is_array()) return slot_of(line.value);
   store.has_append_steps =
       store.has_append_steps || std::ranges::count(line.value.as_array(), StepKind::kAppend, step_kind) > 0;
-  return store.has_append_steps ? packed_slot(SlotKind::kSteps, pack_steps, line.value) : slot_of(line.value);
+  return packed_slot(SlotKind::kSteps, pack_steps, line.value);
 }
 
 // An ordinary slot, if `pack` does not take the value.
-Slot HistoryBuilder::Pairing::packed_slot(SlotKind kind, bool (*pack)(const Value&, std::string&),
-                                          const Value& value) {
+template <typename Pack>
+Slot HistoryBuilder::Pairing::packed_slot(SlotKind kind, Pack pack, const Value& value) {
   constexpr size_t kBlockBytes = 1 << 18;
   if (store.packed_steps.empty() || store.packed_steps.back().size() > kBlockBytes - 1024)
     store.packed_steps.emplace_back().reserve(kBlockBytes);
@@ -869,6 +879,13 @@ Result<void> HistoryBuilder::add(const Op& line, std::optional<Place> place) {
   if (place) store_->note_place(*place);
   ++store_->events;
   return {};
+}
+
+Result<void> HistoryBuilder::add(const Op& line, Place place, const TxnSteps& steps) {
+  pairing_->steps = &steps;
+  Result<void> added = add(line, place);
+  pairing_->steps = nullptr;
+  return added;
 }
 
 void HistoryBuilder::warn(std::string warning) { store_->warnings.push_back(std::move(warning)); }

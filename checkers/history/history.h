@@ -61,8 +61,8 @@ class Operation {
   Scalar result_scalar() const;
   // Of a two-element array argument, such as that of a cas; false when the argument is not one.
   bool argument_pair(Scalar& first, Scalar& second) const;
-  // Of a transaction; false when the value is not a list of steps. In a history with append steps,
-  // argument() and result() build such a list anew on each call, and argument_pair() is false.
+  // Of a transaction; false when the value is not a list of steps. argument() and result() build
+  // such a list anew on each call, and argument_pair() is false.
   bool argument_steps(TxnSteps& steps) const;
   bool result_steps(TxnSteps& steps) const;
   // Of a log's poll, without the allocations of result(); false when that is not a list of records.
@@ -196,6 +196,8 @@ class HistoryBuilder {
   Result<void> add(const Op& line);
   // The same of a line that begins there in the file that set_source() names.
   Result<void> add(const Op& line, std::optional<Place> place);
+  // The same of a transaction whose value is `steps`, in place of the line's own.
+  Result<void> add(const Op& line, Place place, const TxnSteps& steps);
   void set_source(std::string file);
   void allow_decreasing_times();  // without an error or a warning: the caller sorts the history
   void warn(std::string warning);

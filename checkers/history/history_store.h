@@ -94,7 +94,7 @@ struct History::Store {
   Position events = 0;
   Nanos end_time{0};
   bool times_decrease = false;
-  bool has_append_steps = false;  // from the first one on, lists of steps are packed
+  bool has_append_steps = false;
 
   std::vector<Symbol> fs;
   std::vector<std::pair<Symbol, Symbol>> errors{{}};  // class and text; the first is none

@@ -9,7 +9,8 @@
 
 namespace assay::packed_scalars {
 
-inline void put_varint(uint64_t number, std::string& bytes) {
+// Takes a string, or anything else with its +=.
+void put_varint(uint64_t number, auto& bytes) {
   for (; number >= 0x80; number >>= 7) bytes += static_cast<char>(number | 0x80);
   bytes += static_cast<char>(number);
 }
@@ -23,12 +24,15 @@ inline uint64_t take_varint(const char*& at) {
   }
 }
 
+void put_scalar(Scalar scalar, auto& bytes) {
+  bytes += static_cast<char>(scalar.kind);
+  put_varint(static_cast<uint64_t>(scalar.bits), bytes);
+}
+
 inline bool put_scalar(const Value& value, std::string& bytes) {
   const std::optional<Scalar> scalar = plain_scalar(value);
-  if (!scalar) return false;
-  bytes += static_cast<char>(scalar->kind);
-  put_varint(static_cast<uint64_t>(scalar->bits), bytes);
-  return true;
+  if (scalar) put_scalar(*scalar, bytes);
+  return scalar.has_value();
 }
 
 inline Scalar take_scalar(const char*& at) {

@@ -135,11 +135,32 @@ bool pack_steps(const Value& value, std::string& bytes) {
   return false;
 }
 
+void pack_flat_steps(const TxnSteps& flat, std::string& bytes) {
+  struct Cursor {  // faster than appending each byte
+    char* at;
+    void operator+=(char byte) { *at++ = byte; }
+  };
+  constexpr size_t kScalarBytesMax = 11;
+  const size_t start = bytes.size();
+  bytes.resize(start + kScalarBytesMax * (1 + 2 * flat.steps.size() + flat.values.size()));
+  Cursor out{bytes.data() + start};
+  const auto& words = step_words();
+  put_varint(flat.steps.size(), out);
+  for (const TxnStep& step : flat.steps) {
+    out += static_cast<char>(std::ranges::find(words, step.kind, &StepWord::kind) - words.begin());
+    put_scalar(step.key, out);
+    put_varint(step.is_list ? step.count + 1 : 0, out);
+    for (const Scalar value : flat.values_of(step)) put_scalar(value, out);
+  }
+  bytes.resize(out.at - bytes.data());
+}
+
 void unpack_steps(const char* bytes, TxnSteps& flat) {
+  const auto& words = step_words();
   flat.values.clear();
   flat.steps.resize(take_varint(bytes));
   for (TxnStep& step : flat.steps) {
-    step.kind = step_words()[static_cast<uint8_t>(*bytes++)].kind;
+    step.kind = words[static_cast<uint8_t>(*bytes++)].kind;
     step.key = take_scalar(bytes);
     const auto length = static_cast<uint32_t>(take_varint(bytes));
     step.is_list = length > 0;

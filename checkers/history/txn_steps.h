@@ -51,6 +51,7 @@ Value plain_value(Scalar scalar);
 // A History stores lists of steps as bytes, in a twentieth of the memory of Values. False, with
 // nothing appended, if the value is not a list of steps that flatten_steps() takes.
 bool pack_steps(const Value& value, std::string& bytes);
+void pack_flat_steps(const TxnSteps& flat, std::string& bytes);  // spelt "r", "w" and "append"
 void unpack_steps(const char* bytes, TxnSteps& flat);
 Value unpack_steps(const char* bytes);
 
