@@ -6,7 +6,13 @@
 //     remembered.
 //   - A transaction whose writes nobody reads is placed as soon as it fits. Moving it forward in a
 //     linearization changes no read, so this never needs to be undone for another choice.
+//   - Any of the transactions are linearizable by themselves, without their reads of what the
+//   others
+//     wrote. So a few around the place where the search is stuck can prove the violation, which
+//     spares it the other orders of all before them, and they shrink to the witness.
 #include <algorithm>
+#include <bit>
+#include <numeric>
 #include <span>
 #include <unordered_set>
 
@@ -16,10 +22,12 @@
 namespace assay::linearizable {
 namespace {
 
+constexpr uint32_t kNoWriter = UINT32_MAX, kInitially = UINT32_MAX - 1;
+
 struct Access {
   uint32_t reg;
   uint32_t version;
-  uint32_t replaced = 0;    // of a placed write
+  uint32_t replaced = 0;    // of a write that is placed, or also reads
   bool also_reads = false;  // of a write: the transaction first reads the register
 };
 
@@ -35,7 +43,8 @@ struct Transactions {
   std::vector<Txn> txns;  // in order of invocation
   std::vector<Access> accesses;
   std::vector<uint32_t> initial;  // the first version of each register
-  std::vector<uint32_t> readers;  // by version
+  std::vector<uint32_t> writers;  // by version
+  std::vector<uint32_t> readers;  // by version, their number; only of a selection
   bool observed = false;
 };
 
@@ -48,15 +57,10 @@ class TransactionReader {
     all_.accesses.reserve(3 * part_.key.ops.size());
     for (size_t i = 0; i < part_.key.ops.size(); ++i)
       if (!take(part_.key.ops[i], part_.operation(i))) return std::nullopt;
-    link_readers();
-    std::erase_if(all_.txns, [](const Txn& txn) {
-      return txn.first_read == txn.end || (txn.ret == kOpen && !txn.is_read_from);
-    });
     return std::move(all_);
   }
 
  private:
-  static constexpr uint32_t kNobody = UINT32_MAX, kInitially = UINT32_MAX - 1;
   struct Register {
     ValueNumbers values;
     std::vector<uint32_t> versions;  // by value
@@ -112,13 +116,13 @@ class TransactionReader {
       all_.accesses.push_back({*reg, version});
       return true;
     }
-    if (writers_[version] != kNobody) return false;
-    writers_[version] = static_cast<uint32_t>(all_.txns.size());
+    if (all_.writers[version] != kNoWriter) return false;
+    all_.writers[version] = static_cast<uint32_t>(all_.txns.size());
     if (written != nullptr) {
       written->version = version;  // no other transaction can read the earlier one
     } else {
       known.written = static_cast<uint32_t>(writes_.size());
-      writes_.push_back({.reg = *reg, .version = version, .also_reads = read != nullptr});
+      writes_.push_back({*reg, version, read != nullptr ? read->version : 0, read != nullptr});
     }
     return true;
   }
@@ -130,7 +134,7 @@ class TransactionReader {
     if (!texts_.insert(text).second) return std::nullopt;  // 1 and "1" are one register
     registers_.emplace_back();
     all_.initial.push_back(version_of(reg, part_.history.header().initial_of(text)));
-    writers_[all_.initial.back()] = kInitially;
+    all_.writers[all_.initial.back()] = kInitially;
     return reg;
   }
 
@@ -138,24 +142,10 @@ class TransactionReader {
     Register& known = registers_[reg];
     const ValueId number = known.values.id(value);
     if (number == known.versions.size()) {
-      known.versions.push_back(static_cast<uint32_t>(writers_.size()));
-      writers_.push_back(kNobody);
+      known.versions.push_back(static_cast<uint32_t>(all_.writers.size()));
+      all_.writers.push_back(kNoWriter);
     }
     return known.versions[number];
-  }
-
-  void link_readers() {
-    all_.readers.resize(writers_.size());
-    for (const Txn& reader : all_.txns) {
-      for (uint32_t i = reader.first_read; i < reader.first_write; ++i) {
-        const uint32_t version = all_.accesses[i].version;
-        ++all_.readers[version];
-        if (writers_[version] >= kInitially) continue;
-        Txn& writer = all_.txns[writers_[version]];
-        writer.is_read_from = true;
-        writer.due = std::min(writer.due, reader.ret);
-      }
-    }
   }
 
   const DirectPart& part_;
@@ -165,9 +155,43 @@ class TransactionReader {
   ValueNumbers names_;
   std::unordered_set<Symbol> texts_;
   std::vector<Register> registers_;
-  std::vector<uint32_t> writers_;  // by version
-  std::vector<Access> writes_;     // of the current transaction
+  std::vector<Access> writes_;  // of the current transaction
 };
+
+// The chosen transactions, without their reads of what the others wrote.
+Transactions selection(const Transactions& all, const std::vector<uint32_t>& chosen) {
+  Transactions some{.initial = all.initial, .readers = std::vector<uint32_t>(all.writers.size())};
+  std::vector<uint32_t> place(all.txns.size(), kNoWriter);
+  for (const uint32_t t : chosen) {
+    place[t] = static_cast<uint32_t>(some.txns.size());
+    some.txns.push_back(all.txns[t]);
+  }
+  const auto is_kept = [&](uint32_t version) {
+    return all.writers[version] >= kInitially || place[all.writers[version]] != kNoWriter;
+  };
+  const auto end = [&] { return static_cast<uint32_t>(some.accesses.size()); };
+  for (Txn& txn : some.txns) {
+    for (uint32_t i = std::exchange(txn.first_read, end()); i < txn.first_write; ++i) {
+      const uint32_t version = all.accesses[i].version;
+      if (!is_kept(version)) continue;
+      some.accesses.push_back(all.accesses[i]);
+      ++some.readers[version];
+      if (all.writers[version] >= kInitially) continue;
+      Txn& writer = some.txns[place[all.writers[version]]];
+      writer.is_read_from = true;
+      writer.due = std::min(writer.due, txn.ret);
+    }
+    for (uint32_t i = std::exchange(txn.first_write, end()); i < txn.end; ++i) {
+      Access& write = some.accesses.emplace_back(all.accesses[i]);
+      write.also_reads = write.also_reads && is_kept(write.replaced);
+    }
+    txn.end = end();
+  }
+  std::erase_if(some.txns, [](const Txn& txn) {
+    return txn.first_read == txn.end || (txn.ret == kOpen && !txn.is_read_from);
+  });
+  return some;
+}
 
 class TransactionSearch {
  public:
@@ -185,22 +209,25 @@ class TransactionSearch {
     path_.reserve(size_);
   }
 
-  std::optional<DirectResult> run() {
-    // Far more than valid histories need; the general search copes better with the rest.
-    const uint64_t nodes_max = std::min(options_.work_max, 400 * uint64_t{size_} + 100'000);
-    DirectResult result{.found = {.stage = Stage::kFull}, .observed = all_.observed};
-    for (uint64_t& nodes = result.found.counters.nodes; path_.size() < size_;) {
-      if (++nodes > nodes_max || failed_bytes_ > options_.memory_bytes_max) return std::nullopt;
-      if (nodes % 4096 == 0 && options_.exhausted && options_.exhausted()) return std::nullopt;
-      result.last = std::max(result.last, find_pending());
-      if (advance() || backtrack()) continue;
-      result.found.outcome = Outcome::kInvalid;
-      return result;
+  // Goes on until it has visited so many nodes in all.
+  Outcome run(uint64_t nodes_max) {
+    while (path_.size() < size_) {
+      if (++nodes_ > nodes_max || failed_bytes_ > options_.memory_bytes_max)
+        return Outcome::kUnknown;
+      if (nodes_ % 4096 == 0 && options_.exhausted && options_.exhausted())
+        return Outcome::kUnknown;
+      furthest_ = std::max(furthest_, find_pending());
+      if (!advance() && !backtrack()) return Outcome::kInvalid;
     }
-    result.found.outcome = Outcome::kValid;
-    if (options_.want_order)
-      for (const Step& step : path_) result.order.push_back(all_.txns[step.txn].id);
-    return result;
+    return Outcome::kValid;
+  }
+
+  uint64_t nodes() const { return nodes_; }
+  Position furthest() const { return furthest_; }  // all events before it are linearizable
+  std::vector<uint32_t> order() const {
+    std::vector<uint32_t> ids(path_.size());
+    std::ranges::transform(path_, ids.begin(), [&](Step step) { return all_.txns[step.txn].id; });
+    return ids;
   }
 
  private:
@@ -301,15 +328,93 @@ class TransactionSearch {
   std::vector<Step> path_;
   std::vector<uint32_t> pending_;
   std::unordered_set<std::vector<uint32_t>, SetHash> failed_;
-  uint64_t failed_bytes_ = 0;
+  uint64_t failed_bytes_ = 0, nodes_ = 0;
+  Position furthest_ = 0;
 };
+
+// The transactions that are under way between two events, with the readers and writers of those
+// versions of their registers that may be current then.
+std::vector<uint32_t> suspects_between(const Transactions& all, Position from, Position to) {
+  const auto is_inside = [&](const Txn& txn) { return txn.call <= to && txn.ret >= from; };
+  std::vector<bool> is_used(all.initial.size());
+  for (const Txn& txn : all.txns)
+    for (uint32_t i = txn.first_read; i < txn.end && is_inside(txn); ++i)
+      is_used[all.accesses[i].reg] = true;
+  std::vector<uint32_t> suspects;
+  for (uint32_t t = 0; t < all.txns.size(); ++t) {
+    const Txn& txn = all.txns[t];
+    if (is_inside(txn)) suspects.push_back(t);
+    for (uint32_t i = txn.first_read; i < txn.first_write && txn.ret >= from; ++i) {
+      const uint32_t writer = all.writers[all.accesses[i].version];
+      const bool is_later = writer < kInitially && all.txns[writer].call > to;
+      if (!is_used[all.accesses[i].reg] || (is_later && !is_inside(txn))) continue;
+      suspects.push_back(t);
+      if (writer < kInitially) suspects.push_back(writer);
+    }
+  }
+  std::ranges::sort(suspects);
+  suspects.erase(std::unique(suspects.begin(), suspects.end()), suspects.end());
+  return suspects;
+}
+
+// As few of the suspects as prove a violation; none if they do not.
+std::vector<uint32_t> culprits_among(const Transactions& all, std::vector<uint32_t> suspects,
+                                     uint64_t nodes_max, const SearchOptions& options) {
+  uint64_t work = 0;
+  const auto is_invalid = [&](const std::vector<uint32_t>& chosen) {
+    TransactionSearch search(selection(all, chosen), options);
+    const Outcome outcome = search.run(nodes_max);
+    work += search.nodes() + all.txns.size() / 64;
+    return outcome == Outcome::kInvalid;
+  };
+  if (!is_invalid(suspects)) return {};
+  const uint64_t work_max = 8 * work + 16 * all.txns.size() + 100'000;
+  for (size_t chunk = std::bit_floor(suspects.size()); chunk > 0; chunk /= 2) {
+    for (size_t at = 0; at < suspects.size() && work < work_max;) {
+      std::vector<uint32_t> fewer = suspects;
+      const auto first = fewer.begin() + static_cast<ptrdiff_t>(at);
+      fewer.erase(first, first + static_cast<ptrdiff_t>(std::min(chunk, fewer.size() - at)));
+      if (is_invalid(fewer)) {
+        suspects = std::move(fewer);
+      } else {
+        at += chunk;
+      }
+    }
+  }
+  return suspects;
+}
 
 }  // namespace
 
 std::optional<DirectResult> check_unique_transactions(DirectPart& part) {
-  std::optional<Transactions> all = TransactionReader(part).read();
+  const std::optional<Transactions> all = TransactionReader(part).read();
   if (!all) return std::nullopt;
-  return TransactionSearch(std::move(*all), part.options).run();
+  std::vector<uint32_t> everything(all->txns.size());
+  std::iota(everything.begin(), everything.end(), 0);
+  TransactionSearch search(selection(*all, everything), part.options);
+  DirectResult result{.found = {.stage = Stage::kFull}, .observed = all->observed};
+  // Far more than valid histories need; the general search copes better with the rest.
+  const uint64_t nodes_max = std::min(part.options.work_max, 400 * everything.size() + 100'000);
+  for (uint64_t nodes = 2 * everything.size() + 1000, reach = 16;; nodes *= 2, reach *= 4) {
+    if (result.found.outcome == Outcome::kUnknown)
+      result.found.outcome = search.run(std::min(nodes, nodes_max));
+    result.found.counters.nodes = search.nodes();
+    if (result.found.outcome == Outcome::kValid) break;
+    const Position to = search.furthest();
+    const auto from = static_cast<Position>(to - std::min<uint64_t>(to, reach));
+    const auto suspects = suspects_between(*all, from, to);
+    for (const uint32_t t : culprits_among(*all, suspects, nodes, part.options)) {
+      result.found.outcome = Outcome::kInvalid;
+      result.witness.push_back(all->txns[t].id);
+      if (all->txns[t].ret != kOpen) result.last = std::max(result.last, all->txns[t].ret);
+    }
+    if (!result.witness.empty()) return result;
+    if (nodes < nodes_max) continue;
+    result.last = to;
+    return result.found.outcome == Outcome::kInvalid ? std::optional(result) : std::nullopt;
+  }
+  if (part.options.want_order) result.order = search.order();
+  return result;
 }
 
 }  // namespace assay::linearizable
