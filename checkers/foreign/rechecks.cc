@@ -6,6 +6,7 @@
 #include "checkers/facts.h"
 #include "checkers/history/header_member.h"
 #include "checkers/history/time_order.h"
+#include "checkers/history/txn_steps.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/linearizable/register/key_history.h"
 #include "checkers/txn/isolation.h"
@@ -51,6 +52,18 @@ bool is_plain(const Value& value) {
              : value.is_scalar();
 }
 
+bool has_earlier_write_step(const History& history, const Operation& reader, const Value& value) {
+  TxnSteps steps;
+  for (size_t id = 0; id < history.size(); ++id) {
+    if (history[id].invoke_position() > reader.return_position()) break;
+    if (!history[id].argument_steps(steps)) continue;
+    for (const TxnStep& step : steps.steps)
+      if (step.kind == StepKind::kWrite && !step.is_list && steps.values[step.first] == plain_scalar(value))
+        return true;
+  }
+  return false;
+}
+
 Alternatives alternatives_for(const History& history) {
   const HistoryHeader& header = history.header();
   bool failed_cas = false, null_read = false, zero_read = false, empty_read = false;
@@ -63,7 +76,9 @@ Alternatives alternatives_for(const History& history) {
     null_read = null_read || seen->is_null() || op.f() == f::txn;
     zero_read = zero_read || *seen == Value(0);
     empty_read = empty_read || *seen == Value(Symbol());
-    if (!first && (!seen->is_null() || !header.initial.is_null())) first = seen;
+    if (first || (seen->is_null() && header.initial.is_null())) continue;
+    // A transaction that read what another wrote suggests no initial value.
+    first = op.f() == f::txn && has_earlier_write_step(history, op, *seen) ? header.initial : *seen;
   }
   Alternatives all{.may_begin_null = null_read};
   if (failed_cas && header.failed_cas_observes)
@@ -250,6 +265,8 @@ void name_weaker_levels(History& history, Budget budget, Verdict& verdict) {
 void name_clearing_options(History& history, const std::vector<std::string>& checkers,
                            const Budget& budget, Verdict& verdict) {
   if (txn_model_of(history) == TxnModel::kListAppend) return;  // lists have no conventions
+  // Another initial value explains only a value that nobody wrote.
+  if (txn_model_of(history) && verdict.find("isolation/garbage-read") == nullptr) return;
   const HistoryHeader original = history.header();
   for (const std::vector<Alternative>& combination : combinations_of(alternatives_for(history))) {
     if (budget.exhausted()) return;

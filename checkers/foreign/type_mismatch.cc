@@ -66,6 +66,9 @@ void name_type_mismatches(const History& history, Verdict& verdict) {
   // A hint is not worth the memory that the values of a long history would take.
   constexpr size_t kOperationsMax = 200'000;
   if (history.size() > kOperationsMax) return;
+  // The checker of transactions tells whether a value was read that nobody wrote.
+  const Verdict* isolation = verdict.find("isolation");
+  if (isolation != nullptr && isolation->find("garbage-read") == nullptr) return;
   ValueSet written;
   for (size_t id = 0; id < history.size(); ++id)
     add_values_of(history[id], Direction::kWritten, written);
