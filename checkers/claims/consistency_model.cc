@@ -9,31 +9,40 @@
 namespace assay {
 
 std::span<const ConsistencyModel> all_consistency_models() {
-  static const auto models = [] {
-    std::array<ConsistencyModel, 15> all;
-    for (size_t i = 0, count = 0; count < all.size(); ++i) {
-      const ConsistencyModel model{static_cast<IsolationLevel>(i / 3),
-                                   static_cast<TxnOrder>(i % 3)};
-      if (model.order == TxnOrder::kAny || !has_only_plain_variant(model.level))
-        all[count++] = model;
-    }
-    return all;
-  }();
-  return models;
+  using enum IsolationLevel;
+  using enum TxnOrder;
+  static constexpr ConsistencyModel kModels[] = {
+      {kReadUncommitted, kAny},     {kReadUncommitted, kSession},     {kReadUncommitted, kRealTime},
+      {kReadCommitted, kAny},       {kReadCommitted, kSession},       {kReadCommitted, kRealTime},
+      {kMonotonicAtomicView, kAny}, {kMonotonicAtomicView, kSession}, {kReadAtomic, kAny},
+      {kReadAtomic, kSession},      {kCausal, kSession},              {kConsistentView, kAny},
+      {kSnapshot, kAny},            {kSnapshot, kSession},            {kSnapshot, kRealTime},
+      {kSerializable, kAny},        {kSerializable, kSession},        {kSerializable, kRealTime}};
+  return kModels;
+}
+
+ConsistencyModel strongest_implied_by_both(ConsistencyModel a, ConsistencyModel b) {
+  ConsistencyModel strongest;
+  for (const ConsistencyModel model : all_consistency_models())
+    if (a.implies(model) && b.implies(model)) strongest = model;
+  return strongest;
 }
 
 std::string to_string(ConsistencyModel model) {
   constexpr std::string_view kOrders[] = {"", "strong-session-", "strong-"};
   constexpr std::string_view kLevels[] = {
-      "read-uncommitted", "read-committed",     "monotonic-atomic-view", "read-atomic",
-      "consistent-view",  "snapshot-isolation", "serializable"};
+      "read-uncommitted", "read-committed",  "monotonic-atomic-view", "read-atomic",
+      "causal",           "consistent-view", "snapshot-isolation",    "serializable"};
   if (model == ConsistencyModel()) return "strict-serializable";
+  if (model.level == IsolationLevel::kCausal) return "causal";
   return fmt::format("{}{}", kOrders[static_cast<size_t>(model.order)],
                      kLevels[static_cast<size_t>(model.level)]);
 }
 
 Result<ConsistencyModel> parse_consistency_model(std::string_view name) {
   if (name == "strong-serializable") return ConsistencyModel();
+  if (name == "strong-session-causal")
+    return ConsistencyModel{IsolationLevel::kCausal, TxnOrder::kSession};
   // Without predicates, Adya's repeatable read forbids what serializability does.
   if (name == "repeatable-read") return ConsistencyModel{.order = TxnOrder::kAny};
   static const auto by_name = [] {
@@ -45,8 +54,9 @@ Result<ConsistencyModel> parse_consistency_model(std::string_view name) {
   if (const auto found = by_name.find(name); found != by_name.end()) return found->second;
   return input_error(fmt::format(
       "expected read-uncommitted, read-committed, snapshot-isolation or serializable, each also "
-      "after strong-session- or strong-, or monotonic-atomic-view, read-atomic, consistent-view, "
-      "repeatable-read or strict-serializable, found {:.60}",
+      "after strong-session- or strong-, monotonic-atomic-view or read-atomic, each also after "
+      "strong-session-, or causal, consistent-view, repeatable-read or strict-serializable, found "
+      "{:.60}",
       Value(name).to_json()));
 }
 

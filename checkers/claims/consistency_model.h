@@ -15,15 +15,11 @@ enum class IsolationLevel : uint8_t {
   kReadCommitted,
   kMonotonicAtomicView,
   kReadAtomic,
+  kCausal,
   kConsistentView,
   kSnapshot,
   kSerializable
 };
-
-// As in Elle, these levels have no strong or strong session variant.
-constexpr bool has_only_plain_variant(IsolationLevel level) {
-  return level > IsolationLevel::kReadCommitted && level < IsolationLevel::kSnapshot;
-}
 
 // What the order of commits must also respect. Real time implies the order of each process.
 enum class TxnOrder : uint8_t { kAny, kSession, kRealTime };
@@ -42,8 +38,9 @@ struct ConsistencyModel {
   }
 };
 
-// Each comes after all that it implies.
+// Each comes after all that it implies. Not every level has every order.
 std::span<const ConsistencyModel> all_consistency_models();
+ConsistencyModel strongest_implied_by_both(ConsistencyModel a, ConsistencyModel b);
 std::string to_string(ConsistencyModel model);  // "strong-session-snapshot-isolation"
 // The error says what was expected and found.
 Result<ConsistencyModel> parse_consistency_model(std::string_view name);

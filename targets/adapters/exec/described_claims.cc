@@ -40,7 +40,7 @@ Claims claims_with_settings(Claims claims, const Value& options, const TargetSet
     const Value& by_value = options[name]["claims"];
     override_claims(by_value[value], claims);
     if (const auto model = parse_consistency_model(by_value[value].text_or("isolation", ""))) {
-      weakest = {std::min(weakest.level, model->level), std::min(weakest.order, model->order)};
+      weakest = strongest_implied_by_both(weakest, *model);
       claims.isolation = to_string(weakest);
     }
     if (name == "token" && by_value.is_object()) claims.token_kind = value;

@@ -333,7 +333,8 @@ std::string_view description_schema() {
       "description": "the consistency model of list-txn and register-txn",
       "enum": ["read-uncommitted", "strong-session-read-uncommitted", "strong-read-uncommitted",
                "read-committed", "strong-session-read-committed", "strong-read-committed",
-               "monotonic-atomic-view", "read-atomic", "consistent-view",
+               "monotonic-atomic-view", "strong-session-monotonic-atomic-view", "read-atomic", "strong-session-read-atomic",
+               "causal", "strong-session-causal", "consistent-view",
                "snapshot-isolation", "strong-session-snapshot-isolation", "strong-snapshot-isolation",
                "repeatable-read", "serializable", "strong-session-serializable", "strong-serializable", "strict-serializable"]
     }
