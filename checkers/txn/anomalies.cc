@@ -39,9 +39,8 @@ struct KeyUse {
 
 class EdgeTeller {
  public:
-  EdgeTeller(const Evidence& evidence, TxnModel model, const Edge& edge)
+  EdgeTeller(const Evidence& evidence, const Edge& edge)
       : evidence_(evidence),
-        model_(model),
         edge_(edge),
         from_(evidence.name(edge.from)),
         to_(evidence.name(edge.to)) {}
@@ -53,13 +52,12 @@ class EdgeTeller {
     if (edge_.kind == EdgeKind::kWr) return write_read(first, second);
     if (second.written.empty()) return "";
     if (edge_.kind != EdgeKind::kRw) return write_write(first, second);
-    return model_ == TxnModel::kListAppend ? missed_append(first, second)
-                                           : missed_write(first, second);
+    return evidence_.is_list() ? missed_append(first, second) : missed_write(first, second);
   }
 
  private:
   std::string key() const { return evidence_.key_text(edge_.key); }
-  std::string_view wrote() const { return model_ == TxnModel::kListAppend ? "appended" : "wrote"; }
+  std::string_view wrote() const { return evidence_.is_list() ? "appended" : "wrote"; }
 
   KeyUse use_by(Id txn) const {
     KeyUse use;
@@ -67,7 +65,7 @@ class EdgeTeller {
     observed_steps(evidence_.history[txn], steps);
     for (const TxnStep& step : steps.steps) {
       if (step.key != evidence_.writes.name_of(edge_.key)) continue;
-      const bool is_list = model_ == TxnModel::kListAppend;
+      const bool is_list = evidence_.is_list();
       if (step.kind != StepKind::kRead) {
         use.written.push_back(steps.values[step.first]);
       } else if (evidence_.history[txn].type() == OpType::kOk && (is_list || use.written.empty())) {
@@ -153,10 +151,15 @@ class EdgeTeller {
   }
 
   const Evidence& evidence_;
-  TxnModel model_;
   Edge edge_;
   std::string from_, to_;
 };
+
+}  // namespace
+
+std::string edge_sentence(const Edge& edge, const Evidence& evidence) {
+  return EdgeTeller(evidence, edge).sentence();
+}
 
 std::string label_of(const Edge& edge, const Evidence& evidence) {
   constexpr std::string_view kKinds[] = {"ww", "wr", "rw", "process", "realtime", "ww"};
@@ -171,8 +174,6 @@ void sort_operations(Witness& witness) {
   std::ranges::sort(ids);
   ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
 }
-
-}  // namespace
 
 IsolationLevel level_forbidding(ReadAnomaly anomaly) { return info_of(anomaly).level; }
 
@@ -217,13 +218,13 @@ Anomaly classify(const Cycle& cycle) {
   return anomaly;
 }
 
-std::optional<Witness> cycle_witness(const Cycle& cycle, const Evidence& evidence, TxnModel model) {
+std::optional<Witness> cycle_witness(const Cycle& cycle, const Evidence& evidence) {
   Witness witness;
   std::vector<std::string> names;
   witness.lines.emplace_back();
   for (size_t i = 0; i < cycle.size(); ++i) {
     const Edge& edge = cycle[i];
-    witness.lines.push_back(EdgeTeller(evidence, model, edge).sentence());
+    witness.lines.push_back(edge_sentence(edge, evidence));
     if (witness.lines.back().empty() || edge.to != cycle[(i + 1) % cycle.size()].from ||
         !evidence.committed[edge.from])
       return std::nullopt;
@@ -238,8 +239,8 @@ std::optional<Witness> cycle_witness(const Cycle& cycle, const Evidence& evidenc
   return witness;
 }
 
-Anomaly anomaly_of(const Refutation& refutation, ConsistencyModel refuted, const Evidence& evidence,
-                   TxnModel model) {
+Anomaly anomaly_of(const Refutation& refutation, ConsistencyModel refuted,
+                   const Evidence& evidence) {
   // The mildest case names the anomaly, and is drawn.
   std::vector<Cycle> cycles = refutation.cycles;
   std::ranges::stable_sort(cycles, [](const Cycle& a, const Cycle& b) {
@@ -248,7 +249,7 @@ Anomaly anomaly_of(const Refutation& refutation, ConsistencyModel refuted, const
   Anomaly anomaly = classify(cycles[0]);
   anomaly.forbidden_by = refuted;
   if (cycles.size() == 1 && std::ranges::none_of(cycles[0], &Edge::is_assumed)) {
-    anomaly.witness = cycle_witness(cycles[0], evidence, model);
+    anomaly.witness = cycle_witness(cycles[0], evidence);
     return anomaly;
   }
   Witness all;
@@ -256,7 +257,7 @@ Anomaly anomaly_of(const Refutation& refutation, ConsistencyModel refuted, const
       fmt::format("no read shows the order of some writes, but every order closes a cycle{}",
                   refutation.is_partial ? "; these are some of the cases" : "")};
   for (size_t i = 0; i < cycles.size(); ++i) {
-    const std::optional<Witness> one = cycle_witness(cycles[i], evidence, model);
+    const std::optional<Witness> one = cycle_witness(cycles[i], evidence);
     if (!one) return anomaly;
     all.lines.push_back(fmt::format("Case {}: {}. That is a cycle", i + 1,
                                     fmt::join(one->lines.begin() + 1, one->lines.end(), ". ")));

@@ -10,16 +10,16 @@ namespace {
 
 class ConsistentViewSearch {
  public:
-  ConsistentViewSearch(const Graph& graph, const Evidence& evidence, const Budget& budget)
+  ConsistentViewSearch(const Graph& graph, const Evidence& evidence, SearchLimit limit)
       : view_(graph, {IsolationLevel::kSerializable, TxnOrder::kAny}),
         evidence_(evidence),
-        budget_(budget),
+        budget_(limit.budget),
         nodes_(evidence.nodes) {
     for (Id node = 0; node < nodes_.size(); ++node) {
       for (Id arc = view_.first_arc(node); arc < view_.last_arc(node); ++arc)
         if (view_.follow(node, arc) != kNoId) push({*view_.edge_of(node, arc)});
     }
-    work_max_ = 20'000'000 + 20 * (nodes_.size() + arcs_.size());
+    work_max_ = limit.steps_for((nodes_.size() + arcs_.size()) / 2);
   }
 
   Outcome run(Refutation& refutation) {
@@ -252,9 +252,9 @@ class ConsistentViewSearch {
 
 }  // namespace
 
-Outcome search_consistent_view(const Graph& graph, const Evidence& evidence, const Budget& budget,
+Outcome search_consistent_view(const Graph& graph, const Evidence& evidence, SearchLimit limit,
                                Refutation& refutation) {
-  return ConsistentViewSearch(graph, evidence, budget).run(refutation);
+  return ConsistentViewSearch(graph, evidence, limit).run(refutation);
 }
 
 }  // namespace assay::txn

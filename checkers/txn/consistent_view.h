@@ -10,7 +10,7 @@
 namespace assay::txn {
 
 // The ww and wr edges of the graph must be acyclic.
-Outcome search_consistent_view(const Graph& graph, const Evidence& evidence, const Budget& budget,
+Outcome search_consistent_view(const Graph& graph, const Evidence& evidence, SearchLimit limit,
                                Refutation& refutation);
 
 }  // namespace assay::txn

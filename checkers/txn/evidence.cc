@@ -1,22 +1,38 @@
 #include "checkers/txn/evidence.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "checkers/base/formatting.h"
 
 namespace assay::txn {
 
-Evidence::Evidence(const History& history, const Writes& writes)
+Evidence::Evidence(const History& history, const Writes& writes, TxnModel model)
     : history(history),
       writes(writes),
+      model(model),
       committed(history.size()),
+      previous(history.size()),
       nodes(static_cast<Id>(history.size())),
       order_readers(writes.keys(), kNoId),
       ok_order_readers(writes.keys(), kNoId),
+      read_starts_(history.size() + 1),
       successors_(writes.size() + writes.keys(), kNoId) {
-  edges.reserve(4 *
-                (history.size() + writes.size()));  // the usual number; growing costs page faults
-  for (Id txn = 0; txn < history.size(); ++txn) committed[txn] = history[txn].type() == OpType::kOk;
+  // The usual numbers; growing costs page faults.
+  edges.reserve(4 * (history.size() + writes.size()));
+  reads.reserve(4 * history.size());
+  linearizable::Interner processes;
+  std::vector<Id> last_ok;  // by process
+  for (Id txn = 0; txn < history.size(); ++txn) {
+    const Id process = processes.id({1, history[txn].process().id});
+    last_ok.resize(processes.size(), kNoId);
+    previous[txn] = last_ok[process];
+    committed[txn] = history[txn].type() == OpType::kOk;
+    if (committed[txn]) last_ok[process] = txn;
+  }
+  (is_list() ? infer_from_lists : infer_from_registers)(*this);
+  for (const ExternalRead& read : reads) ++read_starts_[read.txn + 1];
+  std::partial_sum(read_starts_.begin(), read_starts_.end(), read_starts_.begin());
 }
 
 void Evidence::note(ReadAnomaly anomaly, std::initializer_list<Id> transactions,
@@ -27,8 +43,10 @@ void Evidence::note(ReadAnomaly anomaly, std::initializer_list<Id> transactions,
   sighting.sentence = sentence();
 }
 
-Id Evidence::observe(Id reader, Id key, Scalar value) {
-  const Id write = writes.find(key, value);
+Id Evidence::observe(Id reader, Id key, Scalar value, Id likely) {
+  const bool is_likely = likely != kNoId && writes[likely].value == value;
+  const Id write = is_likely ? likely : writes.find(key, value);
+  if (write != kNoId && committed[writes[write].txn]) return write;
   const auto saw = [&] {
     return fmt::format("{} read {} in {}", name(reader), value_text(value), key_text(key));
   };
@@ -66,8 +84,7 @@ bool Evidence::claim_successor(Id reader, Id key, Id write) {
   return false;
 }
 
-void Evidence::add_overwrites(Id key, const std::vector<Id>& readers,
-                              const std::vector<Id>& writers) {
+void Evidence::add_overwrites(Id key, std::span<const Id> readers, std::span<const Id> writers) {
   if (readers.empty() || writers.empty()) return;
   const Id helper = nodes++;
   for (const Id writer : writers) edges.push_back({helper, writer, key, EdgeKind::kRw});

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <deque>
 #include <numeric>
+#include <unordered_map>
+
+#include "checkers/txn/evidence.h"
 
 namespace assay::txn {
 namespace {
@@ -85,31 +88,39 @@ bool cut_at_repetition(Cycle& walk) {
 
 }  // namespace
 
-Graph::Graph(const History& history, const std::vector<bool>& committed, Id nodes,
-             std::vector<Edge> edges)
-    : transactions_(static_cast<Id>(history.size())), nodes_(nodes) {
-  add_orders(history, committed, edges);
+Graph::Graph(const Evidence& evidence, TxnOrder order, std::span<const Edge> more)
+    : transactions_(static_cast<Id>(evidence.history.size())), nodes_(evidence.nodes) {
+  const std::vector<Edge> real_time =
+      order == TxnOrder::kRealTime ? real_time_edges(evidence) : std::vector<Edge>();
+  const auto for_each_edge = [&](auto visit) {
+    for (const auto edges : {std::span(evidence.edges), more, std::span(real_time)})
+      std::ranges::for_each(edges, visit);
+    for (Id txn = 0; txn < transactions_ && order != TxnOrder::kAny; ++txn) {
+      if (evidence.committed[txn] && evidence.previous[txn] != kNoId)
+        visit({evidence.previous[txn], txn, kNoId, EdgeKind::kProcess});
+    }
+  };
   starts_.assign(nodes_ + 2, 0);
-  for (const Edge& edge : edges) ++starts_[edge.from + 2];
+  for_each_edge([&](const Edge& edge) { ++starts_[edge.from + 2]; });
   std::partial_sum(starts_.begin(), starts_.end(), starts_.begin());
-  edges_.resize(edges.size());
-  for (const Edge& edge : edges) edges_[starts_[edge.from + 1]++] = edge;
+  edges_.resize(starts_.back());
+  for_each_edge([&](const Edge& edge) { edges_[starts_[edge.from + 1]++] = edge; });
 }
 
 // No such edge leaves an info: it may commit at any later time.
-void Graph::add_orders(const History& history, const std::vector<bool>& committed,
-                       std::vector<Edge>& edges) {
+std::vector<Edge> Graph::real_time_edges(const Evidence& evidence) {
+  const History& history = evidence.history;
+  std::vector<Edge> edges;
+  edges.reserve(3 * history.size());
   std::vector<Id> acknowledged_at(history.events(), kNoId);
   for (Id txn = 0; txn < transactions_; ++txn)
     if (history[txn].type() == OpType::kOk) acknowledged_at[history[txn].return_position()] = txn;
-  std::unordered_map<int64_t, Id> last_ok;  // by process
-  Id now = kNoId;                           // the helper after all acknowledgements so far
+  Id now = kNoId;  // the helper after all acknowledgements so far
   Position position = 0;
   for (Id txn = 0; txn < transactions_; ++txn) {
-    if (!committed[txn]) continue;
-    const Operation op = history[txn];
+    if (!evidence.committed[txn]) continue;
     const Id before = now;
-    for (; position < op.invoke_position(); ++position) {
+    for (; position < history[txn].invoke_position(); ++position) {
       if (acknowledged_at[position] == kNoId) continue;
       if (now == before) now = nodes_++;
       edges.push_back({acknowledged_at[position], now, kNoId, EdgeKind::kRealTime});
@@ -117,10 +128,8 @@ void Graph::add_orders(const History& history, const std::vector<bool>& committe
     if (now != before && before != kNoId)
       edges.push_back({before, now, kNoId, EdgeKind::kRealTime});
     if (now != kNoId) edges.push_back({now, txn, kNoId, EdgeKind::kRealTime});
-    Id& last = last_ok.try_emplace(op.process().id, kNoId).first->second;
-    if (last != kNoId) edges.push_back({last, txn, kNoId, EdgeKind::kProcess});
-    if (op.type() == OpType::kOk) last = txn;
   }
+  return edges;
 }
 
 View::View(const Graph& graph, ConsistencyModel model)
@@ -153,9 +162,10 @@ Components find_components(const View& view) {
   struct Frame {
     Id state, arc, low;
   };
-  Components components{std::vector<Id>(view.states(), kNoId)};
+  Components components{.of_state = std::vector<Id>(view.states(), kNoId)};
   std::vector<Id> number(view.states(), 0), open;  // kNoId: its component is complete
   std::vector<Frame> frames;
+  components.order.reserve(view.states());
   Id numbered = 0;
   const auto enter = [&](Id state) {
     number[state] = ++numbered;
@@ -164,6 +174,7 @@ Components find_components(const View& view) {
   };
   const auto complete = [&](Id root) {
     const Id component = open.back() == root ? kNoId : components.count++;
+    if (component == kNoId) components.order.push_back(root);
     for (Id state = kNoId; state != root; open.pop_back()) {
       state = open.back();
       number[state] = kNoId;
@@ -192,6 +203,7 @@ Components find_components(const View& view) {
 
 // The shortest cycle of a component would take quadratic time, so this tries a few starts.
 std::vector<Cycle> short_cycles(const View& view, const Components& components, size_t limit) {
+  if (components.count == 0) return {};
   constexpr size_t kStarts = 32;
   const size_t work_max = 1'000'000 + size_t{10} * view.states();
   std::vector<std::vector<Id>> members;

@@ -29,16 +29,16 @@ struct Edge {
 };
 using Cycle = std::vector<Edge>;
 
+class Evidence;
+
 class Graph {
  public:
-  // Adds the process and real-time edges. `nodes` counts the helpers that `edges` use.
-  Graph(const History& history, const std::vector<bool>& committed, Id nodes,
-        std::vector<Edge> edges);
+  // The edges of the evidence, `more`, and those of the orders up to `order`.
+  Graph(const Evidence& evidence, TxnOrder order, std::span<const Edge> more = {});
 
  private:
   friend class View;
-  void add_orders(const History& history, const std::vector<bool>& committed,
-                  std::vector<Edge>& edges);
+  std::vector<Edge> real_time_edges(const Evidence& evidence);
 
   Id transactions_, nodes_;
   std::vector<Id> starts_;
@@ -87,6 +87,7 @@ class View {
 struct Components {
   std::vector<Id> of_state;  // kNoId outside them
   Id count = 0;
+  std::vector<Id> order;  // of the states outside them; each comes after its successors
 };
 Components find_components(const View& view);
 

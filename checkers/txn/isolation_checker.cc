@@ -5,8 +5,8 @@
 #include "checkers/findings.h"
 #include "checkers/registry.h"
 #include "checkers/txn/analysis.h"
-#include "checkers/txn/atomic_reads.h"
 #include "checkers/txn/prohibited.h"
+#include "checkers/txn/visibility.h"
 #include "checkers/words.h"
 
 namespace assay::txn {
@@ -21,10 +21,10 @@ std::string names_of(const Models& models) {
 }
 
 // The strongest models that hold, or the weakest with another outcome.
-Models boundary(Analysis& analysis, Outcome outcome) {
+Models boundary(const Analysis& analysis, Outcome outcome) {
   Models all, outermost;
   for (const ConsistencyModel model : all_consistency_models())
-    if (analysis.decide(model) == outcome) all.push_back(model);
+    if (analysis.known(model) == outcome) all.push_back(model);
   for (const ConsistencyModel model : all) {
     const auto is_beyond = [&](ConsistencyModel other) {
       return other != model &&
@@ -39,6 +39,14 @@ Outcome worst_outcome(Analysis& analysis, const Models& claimed) {
   Outcome worst = Outcome::kHolds;
   for (const ConsistencyModel model : claimed) worst = std::max(worst, analysis.decide(model));
   return worst;
+}
+
+// The models that a report covers, with all that they imply. Those that nobody asked for are worth
+// their time only where the history is short, or where Assay has spent longer on recording it.
+Models surveyed(const History& history, const Models& claimed, const Budget& budget) {
+  constexpr size_t kShortHistoryMax = 2000;
+  const bool is_cheap = history.size() <= kShortHistoryMax || !history.header().workload.empty();
+  return is_cheap && budget.explains ? Models{ConsistencyModel()} : claimed;
 }
 
 Verdict verdict_of(Anomaly anomaly, std::string_view violated) {
@@ -81,20 +89,20 @@ void lead_with_fractured_read(const Witness& fractured, Verdict& verdict) {
   witness->lines.insert(witness->lines.begin(), fractured.lines.front());
 }
 
-void add_anomalies(Analysis& analysis, const Models& claimed,
+void add_anomalies(std::vector<Anomaly> anomalies, const Models& claimed,
                    const std::vector<Prohibited>& prohibited, Verdict& verdict) {
   std::vector<std::string> allowed;
-  for (Anomaly& anomaly : analysis.anomalies()) {
+  for (Anomaly& anomaly : anomalies) {
     if (!is_counted(verdict, anomaly.name))
       verdict.counts.emplace_back(anomaly.name, anomaly.count);
     const std::string violated = violated_by(anomaly, claimed, prohibited);
     // It would repeat a cycle under a second name.
-    const bool is_redundant = anomaly.name == kFracturedRead && verdict.safety == Safety::kInvalid;
+    const bool is_redundant = anomaly.is_missed_write && verdict.safety == Safety::kInvalid;
     if (violated.empty()) {
       if (std::ranges::count(allowed, anomaly.name) == 0) allowed.push_back(anomaly.name);
     } else if (verdict.find(anomaly.name) == nullptr && !is_redundant) {
       verdict.add(verdict_of(std::move(anomaly), violated));
-    } else if (is_redundant && anomaly.witness) {
+    } else if (is_redundant && anomaly.name == kFracturedRead && anomaly.witness) {
       lead_with_fractured_read(*anomaly.witness, verdict);
     }
   }
@@ -104,7 +112,7 @@ void add_anomalies(Analysis& analysis, const Models& claimed,
         fmt::format("found, but allowed by {}: {}", names_of(claimed), fmt::join(allowed, ", ")));
 }
 
-void add_models(Analysis& analysis, Verdict& verdict) {
+void add_models(const Analysis& analysis, Verdict& verdict) {
   const std::string holds = names_of(boundary(analysis, Outcome::kHolds));
   const std::string fails = names_of(boundary(analysis, Outcome::kFails));
   verdict.facts.emplace_back(fact::kStrongestModels, holds);
@@ -160,8 +168,8 @@ class Isolation : public Checker {
     const Models claimed = *claimed_models(history.header());
     const TxnModel model = model_of(history);
     budget.on_phase(CheckPhase::kDeciding);
-    const Result<Writes> writes = Writes::of(history, model);
-    Analysis analysis(history, *writes, model, budget);
+    const Writes writes = Writes::of_accepted(history, model);
+    Analysis analysis(history, writes, model, budget);
     const Outcome outcome = worst_outcome(analysis, claimed);
     budget.on_phase(outcome == Outcome::kFails ? CheckPhase::kRefuted : CheckPhase::kDecided);
 
@@ -170,7 +178,7 @@ class Isolation : public Checker {
       acknowledged += history[id].type() == OpType::kOk;
     Verdict verdict{.name = "isolation"};
     verdict.counts = {{"acknowledged transactions", static_cast<int64_t>(acknowledged)},
-                      {"keys", writes->keys()},
+                      {"keys", writes.keys()},
                       {"reads checked", static_cast<int64_t>(analysis.reads())}};
     verdict.facts.emplace_back(fact::kConvention, fmt::format("the model is {}, checked for {}",
                                                               to_string(model), names_of(claimed)));
@@ -180,7 +188,11 @@ class Isolation : public Checker {
       return verdict;
     }
     const std::vector<Prohibited> prohibited = *prohibited_anomalies(history.header());
-    add_anomalies(analysis, claimed, prohibited, verdict);
+    // A cycle that is prohibited by name may show under any model.
+    for (const Prohibited& named : prohibited) analysis.decide(named.absent_under);
+    const Models covered =
+        prohibited.empty() ? surveyed(history, claimed, budget) : Models{ConsistencyModel()};
+    add_anomalies(analysis.anomalies(covered), claimed, prohibited, verdict);
     add_models(analysis, verdict);
     add_unrecorded_orders(history.header(), analysis, claimed, verdict);
     if (outcome != Outcome::kHolds && verdict.safety == Safety::kValid) give_up(budget, verdict);
@@ -194,8 +206,8 @@ class Isolation : public Checker {
   // Later lines only add evidence, or turn an info that was read into an aborted read.
   bool refutes(const History& prefix, const Budget& budget) const override {
     const TxnModel model = model_of(prefix);
-    const Result<Writes> writes = Writes::of(prefix, model);
-    Analysis analysis(prefix, *writes, model, budget);
+    const Writes writes = Writes::of_accepted(prefix, model);
+    Analysis analysis(prefix, writes, model, budget);
     return worst_outcome(analysis, *claimed_models(prefix.header())) == Outcome::kFails;
   }
 

@@ -88,6 +88,15 @@ TEST(Isolation, EachAnomalyHasAHistoryThatShowsIt) {
       {"fractured-read",
        ra,
        {{"[:w :x 1] [:w :y 1]"}, {"[:w :x 2] [:w :y 2]"}, {"[:r :x 1] [:r :y 2]"}}},
+      {"fractured-read-process",
+       "strong-session-" + mav,
+       {{"[:w :x 1]", "ok", 0}, {"[:w :x 2] [:w :y 2]", "ok", 0}, {"[:r :y 2] [:r :x 1]"}}},
+      {"missed-own-write",
+       "strong-session-" + ra,
+       {{"[:w :x 1]", "ok", 0}, {"[:r :x nil]", "ok", 0}}},
+      {"causality-violation",
+       "causal",
+       {{"[:w :x 1]"}, {"[:r :x 1] [:w :y 1]"}, {"[:r :y 1] [:r :x nil]"}}},
       {"non-repeatable-read", ra, {{"[:append :x 1]"}, {"[:r :x []] [:r :x [1]]"}}},
       {"lost-update", cv, {{"[:r :x []] [:append :x 1]"}, {"[:r :x []] [:append :x 2]"}}},
       {"G-single-item",
@@ -115,7 +124,10 @@ TEST(Isolation, EachAnomalyHasAHistoryThatShowsIt) {
     const Verdict* anomaly = verdict->find(c.anomaly);
     ASSERT_NE(anomaly, nullptr) << c.anomaly << ": " << verdict->reason;
     EXPECT_EQ(anomaly->safety, Safety::kInvalid) << c.anomaly;
-    EXPECT_THAT(", " + fact_of(*verdict, fact::kWeakestViolated), HasSubstr(", " + c.weakest))
+    // A process that misses its own write violates a weaker model too.
+    const std::string weakest =
+        c.anomaly == "G-single-item-process" ? "strong-session-" + ra : c.weakest;
+    EXPECT_THAT(", " + fact_of(*verdict, fact::kWeakestViolated), HasSubstr(", " + weakest))
         << c.anomaly;
   }
 }
@@ -264,6 +276,89 @@ TEST(Isolation, AHalfSeenTransactionIsToldBeforeALongCycle) {
   const Witness witness = verdict->worst()->witness.value_or(Witness{});
   EXPECT_THAT(witness.lines.at(0), HasSubstr("wrote both"));
   EXPECT_EQ(witness.cycle.size(), 4U);
+}
+
+TEST(Isolation, ACausalWitnessShowsHowTheWriteReachedTheReader) {
+  const Verdict verdict = *check_isolation({{"[:w :x 1]", "ok", 0},
+                                            {"[:w :z 1]", "ok", 0},
+                                            {"[:w :y 1]", "ok", 0},
+                                            {"[:r :y 1] [:r :x nil]", "ok", 1}},
+                                           "causal");
+  EXPECT_THAT(
+      verdict.worst()->witness.value_or(Witness{}).lines,
+      testing::ElementsAre(R"(T6 missed 1 in key "x", although its writer T0 is in its past)",
+                           "T0 ran before T4 in process 0",
+                           R"(T4 wrote 1 to key "y", so it precedes T6, which read that)"));
+}
+
+TEST(Isolation, AWideWriterMustBeSeenWhole) {
+  std::string writes;
+  for (int key = 0; key < 100; ++key) writes += fmt::format("[:w {} 1] ", key);
+  const auto safety = [&](const std::string& reads) {
+    return check_isolation({{writes}, {"[:w 100 1]"}, {reads}}, "read-atomic")->safety;
+  };
+  EXPECT_EQ(safety("[:r 7 1] [:r 50 1] [:r 100 nil]"), Safety::kValid);
+  EXPECT_EQ(safety("[:r 7 1] [:r 50 nil]"), Safety::kInvalid);
+}
+
+// Each read-only transaction sees the state that up to `lag` transactions before it had left.
+std::vector<TestTxn> run_with_old_snapshots(int count, int lag, Rng rng) {
+  constexpr int kKeys = 100;
+  std::vector<TestTxn> transactions = serial_run(count, TxnModel::kRwRegister, rng.stream("times"));
+  std::vector<TestState> states(1);
+  int written = 0;
+  for (TestTxn& txn : transactions) {
+    const bool only_reads = rng.chance(1, 10);
+    const size_t age = only_reads ? rng.below(std::min<size_t>(lag, states.size())) : 0;
+    TestState state = states[states.size() - 1 - age];
+    txn.steps.assign(4, {});
+    for (TestStep& step : txn.steps) {
+      step.key = static_cast<int>(rng.below(kKeys));
+      if (only_reads || rng.chance(1, 2)) {
+        step.read = state[step.key];
+      } else {
+        step.written = ++written;
+        apply_write(step, TxnModel::kRwRegister, state);
+      }
+    }
+    if (!only_reads) states.push_back(std::move(state));
+  }
+  return transactions;
+}
+
+TEST(Isolation, OldSnapshotsAreSerializable) {
+  for (uint64_t seed = 1; seed <= 5; ++seed) {
+    History history =
+        history_of(run_with_old_snapshots(1'000, 1'000, Rng(seed)), TxnModel::kRwRegister);
+    const Verdict verdict = *check_isolation(history, "serializable");
+    EXPECT_EQ(verdict.safety, Safety::kValid) << seed << ": " << verdict.reason;
+    EXPECT_EQ(check_isolation(history, "strict-serializable")->safety, Safety::kInvalid) << seed;
+  }
+}
+
+TEST(Isolation, ALongHistoryIsCheckedOnlyForWhatWasAsked) {
+  History history =
+      history_of(serial_run(3'000, TxnModel::kRwRegister, Rng(1)), TxnModel::kRwRegister);
+  const Verdict verdict = *check_isolation(history, "read-committed");
+  EXPECT_EQ(verdict.safety, Safety::kValid);
+  EXPECT_EQ(fact_of(verdict, fact::kStrongestModels), "read-committed");
+  EXPECT_THAT(fact_of(verdict, fact::kUndecidedModels), HasSubstr("monotonic-atomic-view"));
+  history.mutable_header().workload = "rw-register";
+  EXPECT_EQ(fact_of(*check_isolation(history, "read-committed"), fact::kStrongestModels),
+            "strict-serializable");
+}
+
+TEST(Isolation, AStaleReadOfMultiRegisterHasThreeOperationsAsItsWitness) {
+  std::vector<TestTxn> transactions = run_with_old_snapshots(2'000, 1, Rng(1));
+  const auto writer = std::ranges::find_if(
+      transactions, [](const TestTxn& txn) { return txn.steps.back().written != 0; });
+  const TestStep write = writer->steps.back();
+  transactions.push_back({0, 1'000'000, 1'000'001, OpType::kOk, {{write.key, 0, {write.written}}}});
+  History history = history_of(transactions, TxnModel::kRwRegister);
+  history.mutable_header().model = "multi-register";
+  const Verdict verdict = *check_history(history, {"linearizable"}, Budget());
+  EXPECT_THAT(verdict.worst()->witness.value_or(Witness{}).operations,
+              testing::ElementsAre(testing::_, testing::_, 2'000));
 }
 
 }  // namespace

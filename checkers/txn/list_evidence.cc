@@ -14,15 +14,16 @@ class ListInference {
       : evidence_(evidence),
         writes_(evidence.writes),
         keys_(writes_.keys()),
-        position_(writes_.size(), kNoId),
         seen_in_(writes_.size(), 0) {}
 
   void run() {
+    evidence_.positions.assign(writes_.size(), kNoId);
     for (Id txn = 0; txn < evidence_.history.size(); ++txn)
       if (evidence_.history[txn].type() == OpType::kOk) take_reads(txn);
     // All commits must be known before the first edge.
     for (Id key = 0; key < keys_.size(); ++key) resolve(key);
     for (Id key = 0; key < keys_.size(); ++key) add_edges(key);
+    for (Key& key : keys_) evidence_.lists.push_back(std::move(key.longest.writes));
   }
 
  private:
@@ -66,7 +67,7 @@ class ListInference {
   }
 
   void take_read(Id txn, Id key, std::span<const Scalar> list) {
-    ++evidence_.reads;
+    ++evidence_.reads_checked;
     Key& state = state_in(txn, key);
     const auto says = [&] {
       return fmt::format("{} read {} as {}", evidence_.name(txn), evidence_.key_text(key),
@@ -82,6 +83,7 @@ class ListInference {
       });
     }
     if (!is_compatible) return;
+    evidence_.reads.push_back({txn, key, length});
     if (!state.reads.empty() && state.reads.back().txn == txn) {
       if (state.reads.back().length == length) return;
       evidence_.note(ReadAnomaly::kReread, {txn}, [&] {
@@ -125,7 +127,7 @@ class ListInference {
     for (List& list : state.incompatible) resolve(key, list);
     for (Id i = 0; i < state.longest.writes.size(); ++i)
       if (const Id write = state.longest.writes[i]; write != kNoId)
-        position_[write] = std::min(position_[write], i);
+        evidence_.positions[write] = std::min(evidence_.positions[write], i);
     evidence_.order_readers[key] = state.longest.reader;
   }
 
@@ -198,7 +200,7 @@ class ListInference {
     }
     if (read.first_own_write == kNoId) return;
     if (newest != kNoId || read.length == 0) evidence_.claim_successor(read.txn, key, newest);
-    if (position_[read.first_own_write] >= read.length) return;
+    if (evidence_.positions[read.first_own_write] >= read.length) return;
     evidence_.note(ReadAnomaly::kFutureRead, {read.txn}, [&] {
       return fmt::format("{} read {} in {} before it appended that element",
                          evidence_.name(read.txn), value_text(writes_[read.first_own_write].value),
@@ -252,8 +254,7 @@ class ListInference {
   Evidence& evidence_;
   const Writes& writes_;
   std::vector<Key> keys_;
-  std::vector<Id> position_;  // by write, in the longest read
-  std::vector<Id> seen_in_;   // by write, the number of the last list that had it
+  std::vector<Id> seen_in_;  // by write, the number of the last list that had it
   Id lists_ = 0;
   TxnSteps steps_;
 };

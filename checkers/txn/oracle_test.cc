@@ -4,6 +4,7 @@
 
 #include "checkers/testing/txn_histories.h"
 #include "checkers/txn/analysis.h"
+#include "checkers/txn/visibility.h"
 
 namespace assay::txn {
 namespace {
@@ -84,21 +85,40 @@ class Oracle {
     });
   }
 
+  // Whether the first `steps` of `later` must show the writes of the transaction placed at `at`.
+  bool must_see(const TestTxn& later, size_t steps, size_t at) const {
+    const auto shows = [&](const TestStep& step) { return shows_write_of(step, *order_[at]); };
+    if (later.type == OpType::kOk &&
+        std::ranges::any_of(std::span(later.steps).first(steps), shows))
+      return true;
+    return claimed_.level >= IsolationLevel::kReadAtomic && must_precede(*order_[at], later);
+  }
+
+  bool is_in_causal_past(const TestTxn& later, size_t at) const {
+    for (size_t between = at + 1; between < order_.size() && order_[between] != &later; ++between) {
+      if (must_see(later, later.steps.size(), between) && is_in_causal_past(*order_[between], at))
+        return true;
+    }
+    return must_see(later, later.steps.size(), at);
+  }
+
   // No read is older than a write to its key by a transaction that the reader has seen: in an
-  // earlier step, or for read atomic in any.
+  // earlier step, for read atomic in any, and for causal consistency also through others.
   bool reads_atomically(const TestTxn& txn) {
     std::map<int, bool> is_written;
     for (size_t i = 0; i < txn.steps.size(); ++i) {
       const TestStep& step = txn.steps[i];
       is_written[step.key] |= step.written != 0;
       if (is_written[step.key]) continue;
-      const auto known = std::span(txn.steps).first(
-          claimed_.level == IsolationLevel::kReadAtomic ? txn.steps.size() : i);
+      const auto has_seen = [&](size_t at) {
+        if (claimed_.level == IsolationLevel::kCausal) return is_in_causal_past(txn, at);
+        return must_see(txn, claimed_.level == IsolationLevel::kReadAtomic ? txn.steps.size() : i,
+                        at);
+      };
       for (size_t seen = order_.size(); states_[seen][step.key] != step.read; --seen) {
-        const auto shows = [&](const TestStep& s) { return shows_write_of(s, *order_[seen - 1]); };
         if (seen == 0) return false;
         const bool writes_key = states_[seen][step.key] != states_[seen - 1][step.key];
-        if (writes_key && std::ranges::any_of(known, shows)) return false;
+        if (writes_key && has_seen(seen - 1)) return false;
       }
     }
     return true;
@@ -126,8 +146,7 @@ class Oracle {
   bool can_commit_next(const TestTxn& txn) {
     if (txn.type == OpType::kInfo) return true;
     if (claimed_.level == IsolationLevel::kConsistentView) return reads_its_dependencies(txn);
-    if (has_only_plain_variant(claimed_.level))
-      return reads_committed(txn) && reads_atomically(txn);
+    if (is_about_visibility(claimed_.level)) return reads_committed(txn) && reads_atomically(txn);
     if (claimed_.level == IsolationLevel::kReadCommitted) return reads_committed(txn);
     for (size_t seen = order_.size();; --seen) {
       if (reads_from(txn, states_[seen])) return true;
@@ -223,29 +242,32 @@ void compare_with_oracle(TxnModel model, uint64_t seeds) {
     const History history = history_of(transactions, model);
     const Result<Writes> writes = Writes::of(history, model);
     ASSERT_TRUE(writes.ok()) << writes.error().message;
-    Analysis analysis(history, *writes, model, budget);
-    const std::vector<Anomaly> anomalies = analysis.anomalies();
-    for (const Anomaly& anomaly : anomalies)
-      ASSERT_TRUE(anomaly.witness) << anomaly.name << ", seed " << seed << "\n" << text_of(history);
+    Analysis survey(history, *writes, model, budget);
+    const std::vector<Anomaly> all = survey.anomalies({ConsistencyModel()});
     for (const ConsistencyModel claimed : all_consistency_models()) {
+      const auto trace = [&] {
+        return to_string(claimed) + ", seed " + std::to_string(seed) + "\n" + text_of(history);
+      };
+      const auto explains = [&](const Anomaly& anomaly) {
+        EXPECT_TRUE(anomaly.witness) << anomaly.name << ", " << trace();
+        return claimed.implies(anomaly.forbidden_by);
+      };
+      const bool explained = std::ranges::count_if(all, explains) > 0;
       const bool has_oracle = claimed.level != IsolationLevel::kReadUncommitted;
-      const bool explained = std::ranges::any_of(
-          anomalies, [&](const Anomaly& anomaly) { return claimed.implies(anomaly.forbidden_by); });
       const bool fails = has_oracle ? !Oracle(transactions, model, claimed).holds() : explained;
-      ASSERT_EQ(analysis.decide(claimed), fails ? Outcome::kFails : Outcome::kHolds)
-          << to_string(claimed) << ", seed " << seed << "\n"
-          << text_of(history);
-      ASSERT_EQ(explained, fails) << to_string(claimed) << ", seed " << seed << "\n"
-                                  << text_of(history);
+      ASSERT_EQ(survey.known(claimed), fails ? Outcome::kFails : Outcome::kHolds) << trace();
+      ASSERT_EQ(explained, fails) << trace();
+      // Here no other model has given the answer away.
+      Analysis alone(history, *writes, model, budget);
+      ASSERT_EQ(alone.decide(claimed), survey.known(claimed)) << trace();
+      ASSERT_EQ(std::ranges::count_if(alone.anomalies({claimed}), explains) > 0, fails) << trace();
       failures[claimed] += fails ? 1 : 0;
     }
   }
-  uint64_t below = 0;
+  std::map<TxnOrder, uint64_t> below;
   for (const auto& [claimed, count] : failures) {
-    if (claimed.order == TxnOrder::kAny) {
-      EXPECT_GT(count, below) << "never differs from the level below: " << to_string(claimed);
-      below = count;
-    }
+    EXPECT_GT(count, std::exchange(below[claimed.order], count))
+        << "never differs from the level below: " << to_string(claimed);
     if (claimed.level == IsolationLevel::kReadUncommitted) continue;
     EXPECT_GT(count, seeds / 20) << to_string(claimed);
     EXPECT_LT(count, seeds * 3 / 4) << to_string(claimed);

@@ -57,8 +57,8 @@ std::optional<Prohibited> prohibited_named(std::string_view name) {
   Prohibited ordered = *known;
   ordered.name = name;
   ordered.absent_under.order = order;
-  if (has_only_plain_variant(ordered.absent_under.level))
-    ordered.absent_under.level = IsolationLevel::kSnapshot;
+  if (ordered.absent_under.level > IsolationLevel::kReadCommitted)
+    ordered.absent_under.level = std::max(ordered.absent_under.level, IsolationLevel::kSnapshot);
   for (const std::string& plain : known->cases) {
     ordered.cases.push_back(plain + "-process");
     if (order == TxnOrder::kRealTime) ordered.cases.push_back(plain + "-realtime");

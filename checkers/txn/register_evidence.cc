@@ -1,6 +1,7 @@
 // Registers reveal little of their version order: the initial value is first, and a version that a
 // transaction read precedes the one it writes. The rest is left to the search.
 #include <algorithm>
+#include <numeric>
 
 #include "checkers/base/formatting.h"
 #include "checkers/txn/evidence.h"
@@ -16,18 +17,13 @@ class RegisterInference {
   void run() {
     for (Id txn = 0; txn < evidence_.history.size(); ++txn)
       if (evidence_.history[txn].type() == OpType::kOk) take_reads(txn);
-    for (Id key = 0; key < keys_.size(); ++key) add_edges(key);
   }
 
  private:
-  struct Read {
-    Id write;  // kNoId: the initial value
-    Id txn;
-  };
   struct Key {
-    std::vector<Read> reads;  // of what other transactions wrote
-    Id last_write = kNoId;    // by an ok transaction, up to the step being read
-    Id writer = kNoId;        // the last ok transaction that writes the key in any step
+    ExternalRead last_read{.txn = kNoId};
+    Id last_write = kNoId;  // by an ok transaction, up to the step being read
+    Id writer = kNoId;      // the last ok transaction that writes the key in any step
   };
 
   void take_reads(Id txn) {
@@ -47,7 +43,7 @@ class RegisterInference {
   }
 
   void take_read(Id txn, Id key, Scalar value) {
-    ++evidence_.reads;
+    ++evidence_.reads_checked;
     Key& state = keys_[key];
     const auto note = [&](ReadAnomaly anomaly, std::string_view after, Scalar other) {
       evidence_.note(anomaly, {txn}, [&] {
@@ -56,7 +52,7 @@ class RegisterInference {
       });
     };
     const bool is_initial = value == writes_.initial_of(key);
-    const Id write = is_initial ? kNoId : evidence_.observe(txn, key, value);
+    const Id write = is_initial ? kNoId : evidence_.observe(txn, key, value, state.last_write);
     if (state.last_write != kNoId && writes_[state.last_write].txn == txn) {
       if (write != state.last_write)
         note(ReadAnomaly::kOwnWrite, "after it had written", writes_[state.last_write].value);
@@ -65,43 +61,17 @@ class RegisterInference {
     if (write == kNoId && !is_initial) return;
     if (!is_initial && writes_[write].txn == txn)
       return note(ReadAnomaly::kFutureRead, "before it wrote", value);
-    if (!state.reads.empty() && state.reads.back().txn == txn) {
-      const Id before = state.reads.back().write;
-      if (before == write) return;
+    evidence_.reads.push_back({txn, key, write});
+    const ExternalRead before = std::exchange(state.last_read, evidence_.reads.back());
+    if (before.txn == txn) {
+      if (before.found == write) return;
       note(ReadAnomaly::kReread, "after it had read",
-           before == kNoId ? writes_.initial_of(key) : writes_[before].value);
+           before.found == kNoId ? writes_.initial_of(key) : writes_[before.found].value);
     }
-    if (!is_initial) evidence_.note_if_intermediate(txn, write);
     if (state.writer == txn) evidence_.claim_successor(txn, key, write);
-    state.reads.push_back({write, txn});
-  }
-
-  void add_edges(Id key) {
-    std::vector<Read>& reads = keys_[key].reads;
-    std::ranges::sort(reads, {}, [](const Read& read) { return std::pair(read.write, read.txn); });
-    for (const Read& read : reads) {
-      if (read.write == kNoId) continue;
-      evidence_.add_edge(writes_[read.write].txn, read.txn, key, EdgeKind::kWr);
-      if (const Id next = evidence_.successor_of(key, read.write); next != kNoId)
-        evidence_.add_edge(read.txn, next, key, EdgeKind::kRw);
-    }
-    OpenOrder open{key, {}};
-    std::vector<Id> writers;
-    for (const Id write : writes_.to_key(key)) {
-      if (!writes_[write].is_final || !evidence_.committed[writes_[write].txn]) continue;
-      writers.push_back(writes_[write].txn);
-      open.versions.push_back({writers.back(), readers_of(reads, write)});
-    }
-    std::ranges::sort(writers);
-    evidence_.add_overwrites(key, readers_of(reads, kNoId), writers);
-    if (writers.size() > 1) evidence_.open_orders.push_back(std::move(open));
-  }
-
-  static std::vector<Id> readers_of(const std::vector<Read>& sorted, Id write) {
-    std::vector<Id> readers;
-    auto read = std::ranges::lower_bound(sorted, write, {}, &Read::write);
-    for (; read != sorted.end() && read->write == write; ++read) readers.push_back(read->txn);
-    return readers;
+    if (is_initial) return;
+    evidence_.note_if_intermediate(txn, write);
+    evidence_.add_edge(writes_[write].txn, txn, key, EdgeKind::kWr);
   }
 
   Evidence& evidence_;
@@ -113,5 +83,35 @@ class RegisterInference {
 }  // namespace
 
 void infer_from_registers(Evidence& evidence) { RegisterInference(evidence).run(); }
+
+void infer_register_overwrites(Evidence& evidence) {
+  const Writes& writes = evidence.writes;
+  std::vector<Id> starts(writes.size() + writes.keys() + 2);
+  for (const ExternalRead& read : evidence.reads)
+    ++starts[evidence.slot_of(read.key, read.found) + 2];
+  std::partial_sum(starts.begin(), starts.end(), starts.begin());
+  evidence.readers.resize(evidence.reads.size());
+  for (const ExternalRead& read : evidence.reads) {
+    evidence.readers[starts[evidence.slot_of(read.key, read.found) + 1]++] = read.txn;
+    const Id next = evidence.successor_of(read.key, read.found);
+    if (read.found != kNoId && next != kNoId)
+      evidence.add_edge(read.txn, next, read.key, EdgeKind::kRw);
+  }
+  for (Id key = 0; key < writes.keys(); ++key) {
+    const auto readers_of = [&](Id write) {
+      const size_t slot = evidence.slot_of(key, write);
+      return std::span(evidence.readers).subspan(starts[slot], starts[slot + 1] - starts[slot]);
+    };
+    OpenOrder open{key, {}};
+    std::vector<Id> writers;
+    for (const Id write : writes.to_key(key)) {
+      if (!writes[write].is_final || !evidence.committed[writes[write].txn]) continue;
+      writers.push_back(writes[write].txn);
+      open.versions.push_back({writers.back(), readers_of(write)});
+    }
+    evidence.add_overwrites(key, readers_of(kNoId), writers);
+    if (writers.size() > 1) evidence.open_orders.push_back(std::move(open));
+  }
+}
 
 }  // namespace assay::txn

@@ -1,7 +1,6 @@
 #include "checkers/txn/version_search.h"
 
 #include <algorithm>
-#include <numeric>
 #include <set>
 
 namespace assay::txn {
@@ -17,7 +16,8 @@ class OrderedGraph {
   };
 
   // The order is by completion as far as the graph allows, which is close to most stores' own.
-  OrderedGraph(const View& view, const History& history) : states_(view.states()) {
+  OrderedGraph(const View& view, const Evidence& evidence) : states_(view.states()) {
+    const History& history = evidence.history;
     for (Id state = 0; state < view.states(); ++state) {
       for (Id arc = view.first_arc(state); arc <= view.last_arc(state); ++arc) {
         const Edge* edge = view.edge_of(state, arc);
@@ -25,16 +25,19 @@ class OrderedGraph {
           link(state, next, kNoId, edge == nullptr ? Edge() : *edge);
       }
     }
-    std::vector<Id> transactions(history.size());
-    std::iota(transactions.begin(), transactions.end(), 0);
-    std::ranges::stable_sort(transactions, {},
-                             [&](Id id) { return history[id].return_position(); });
+    std::vector<std::pair<Position, Id>> completions(history.size());
+    for (Id txn = 0; txn < history.size(); ++txn)
+      completions[txn] = {history[txn].return_position(), txn};
+    std::ranges::sort(completions);
     Id ranked = 0;
-    for (const Id txn : transactions) rank_after_predecessors(view.commit(txn), ranked);
+    for (const auto& [position, txn] : completions)
+      rank_after_predecessors(view.commit(txn), ranked);
     for (Id state = 0; state < view.states(); ++state) rank_after_predecessors(state, ranked);
+    advance_readers(view, evidence.writes);
   }
 
   bool is_before(Id a, Id b) const { return states_[a].rank < states_[b].rank; }
+  int64_t distance(Id a, Id b) const { return int64_t{states_[b].rank} - states_[a].rank; }
   size_t size() const { return arcs_.size(); }
   size_t work() const { return work_; }
 
@@ -91,6 +94,23 @@ class OrderedGraph {
     }
   }
 
+  // A transaction that only reads moves up to its last predecessor. If it fits anywhere it fits
+  // there, however old its snapshot is.
+  void advance_readers(const View& view, const Writes& writes) {
+    std::vector<Id> order(states_.size());
+    std::vector<Id> anchors(states_.size());  // 1 + the rank of the writer that each follows
+    for (Id state = 0; state < states_.size(); ++state) order[states_[state].rank] = state;
+    for (const Id state : order) {
+      const Id node = view.node_of(state);
+      if (!view.is_helper(node) && writes.first_of(node) != writes.first_of(node + 1))
+        anchors[state] = states_[state].rank + 1;
+      for (Id arc = states_[state].first_in; arc != kNoId; arc = arcs_[arc].next_in)
+        anchors[state] = std::max(anchors[state], anchors[arcs_[arc].from]);
+    }
+    std::ranges::stable_sort(order, {}, [&](Id state) { return anchors[state]; });
+    for (Id rank = 0; rank < order.size(); ++rank) states_[order[rank]].rank = rank;
+  }
+
   // The states that `start` reaches without passing the rank of `bound`.
   std::vector<Id> reach(Id start, Id bound, Direction direction) {
     const bool forward = direction == Direction::kForward;
@@ -131,12 +151,12 @@ class OrderedGraph {
 
 class VersionSearch {
  public:
-  VersionSearch(const View& view, const Evidence& evidence, const Budget& budget)
+  VersionSearch(const View& view, const Evidence& evidence, SearchLimit limit)
       : view_(view),
         orders_(evidence.open_orders),
-        budget_(budget),
-        graph_(view, evidence.history),
-        work_max_(20'000'000 + 50 * graph_.size()) {}
+        budget_(limit.budget),
+        graph_(view, evidence),
+        work_max_(limit.steps_for(graph_.size())) {}
 
   Outcome run(Refutation& refutation) {
     for (bool changed = true; changed;) {
@@ -180,8 +200,9 @@ class VersionSearch {
     for (size_t i = 1; i < sorted.size(); ++i) {
       const Version *first = sorted[i - 1], *second = sorted[i];
       if (commits_before(second, first)) std::swap(first, second);  // a choice has moved them
-      work_ += 4 + first->readers.size();
-      if (is_respected(*first, *second)) continue;
+      const int64_t kept = overlap(*first, *second);
+      if (kept == 0) continue;
+      if (overlap(*second, *first) < kept) std::swap(first, second);
       ++choices_made_;
       choices_.push_back({order.key, first, second, graph_.size(), false, {}});
       if (const Outcome outcome = settle(); outcome != Outcome::kHolds) return outcome;
@@ -189,12 +210,15 @@ class VersionSearch {
     return Outcome::kHolds;
   }
 
-  bool is_respected(const Version& first, const Version& second) const {
-    return graph_.is_before(view_.commit(first.writer), view_.begin(second.writer)) &&
-           std::ranges::all_of(first.readers, [&](Id reader) {
-             return reader == second.writer ||
-                    graph_.is_before(view_.begin(reader), view_.commit(second.writer));
-           });
+  // By how many ranks the present order misses having `first` and its readers before `second`.
+  int64_t overlap(const Version& first, const Version& second) {
+    work_ += 4 + first.readers.size();
+    int64_t most = graph_.distance(view_.begin(second.writer), view_.commit(first.writer));
+    for (const Id reader : first.readers) {
+      if (reader != second.writer)
+        most = std::max(most, graph_.distance(view_.commit(second.writer), view_.begin(reader)));
+    }
+    return std::max<int64_t>(most, 0);
   }
 
   // Applies the last choice, or else revises choices until one applies.
@@ -265,10 +289,10 @@ class VersionSearch {
 
 }  // namespace
 
-Outcome search_version_orders(const View& view, const Evidence& evidence, const Budget& budget,
+Outcome search_version_orders(const View& view, const Evidence& evidence, SearchLimit limit,
                               Refutation& refutation) {
   if (evidence.open_orders.empty()) return Outcome::kHolds;
-  const Outcome outcome = VersionSearch(view, evidence, budget).run(refutation);
+  const Outcome outcome = VersionSearch(view, evidence, limit).run(refutation);
   for (Cycle& walk : refutation.cycles) walk = view.simplified(walk);
   return outcome;
 }

@@ -1,6 +1,7 @@
 #include "checkers/txn/writes.h"
 
 #include <algorithm>
+#include <bit>
 #include <numeric>
 
 #include "checkers/base/formatting.h"
@@ -66,35 +67,54 @@ Result<void> validate(const History& history, const Operation& op, TxnModel mode
 
 }  // namespace
 
+Writes::Writes(size_t transactions) {
+  txn_starts_.reserve(transactions + 1);
+  writes_.reserve(4 * transactions);
+}
+
 Result<Writes> Writes::of(const History& history, TxnModel model) {
-  Writes index;
+  Writes index(history.size());
   TxnSteps asked, done;
-  std::vector<Id> last_writes;
-  index.txn_starts_.reserve(history.size() + 1);
-  index.writes_.reserve(2 * history.size());
   for (Id txn = 0; txn < history.size(); ++txn) {
     if (auto fits = validate(history, history[txn], model, asked, done); !fits) return fits.error();
-    index.add(txn, asked, last_writes);
+    index.add(txn, asked);
   }
-  index.txn_starts_.push_back(static_cast<Id>(index.size()));
-  if (auto taken = index.take_initials(history.header(), model); !taken) return taken.error();
-  if (auto unique = index.sort_by_key(history); !unique) return unique.error();
+  if (auto finished = index.finish(history, model); !finished) return finished.error();
   return index;
 }
 
-void Writes::add(Id txn, const TxnSteps& steps, std::vector<Id>& last_writes) {
+Writes Writes::of_accepted(const History& history, TxnModel model) {
+  Writes index(history.size());
+  TxnSteps asked;
+  for (Id txn = 0; txn < history.size(); ++txn) {
+    history[txn].argument_steps(asked);
+    index.add(txn, asked);
+  }
+  const Result<void> finished = index.finish(history, model);
+  ASSAY_CHECK(finished.ok(), "%s", finished.ok() ? "" : finished.error().message.c_str());
+  return index;
+}
+
+Result<void> Writes::finish(const History& history, TxnModel model) {
+  txn_starts_.push_back(static_cast<Id>(size()));
+  if (auto taken = take_initials(history.header(), model); !taken) return taken;
+  index_by_key();
+  return index_by_value(history);
+}
+
+void Writes::add(Id txn, const TxnSteps& steps) {
   txn_starts_.push_back(static_cast<Id>(size()));
   for (const TxnStep& step : steps.steps) {
-    const auto [known, is_new] = key_ids_.try_emplace(step.key, keys());
-    if (is_new) {
+    const Id key = key_ids_.id(step.key);
+    if (key == keys()) {
       names_.push_back(step.key);
-      last_writes.push_back(kNoId);
+      last_writes_.push_back(kNoId);
     }
     if (step.kind == StepKind::kRead) continue;
-    Id previous = std::exchange(last_writes[known->second], static_cast<Id>(size()));
+    Id previous = std::exchange(last_writes_[key], static_cast<Id>(size()));
     if (previous < txn_starts_.back()) previous = kNoId;
     if (previous != kNoId) writes_[previous].is_final = false;
-    writes_.push_back({steps.values[step.first], txn, known->second, previous});
+    writes_.push_back({steps.values[step.first], txn, key, previous});
   }
 }
 
@@ -116,43 +136,44 @@ Result<void> Writes::take_initials(const HistoryHeader& header, TxnModel model) 
   return {};
 }
 
-Result<void> Writes::sort_by_key(const History& history) {
+Result<void> Writes::index_by_value(const History& history) {
+  by_value_.assign(std::bit_ceil(2 * size() + 2), kNoId);
+  for (Id id = 0; id < size(); ++id) {
+    const Write &write = writes_[id], &soon = writes_[std::min<size_t>(id + 16, size() - 1)];
+    __builtin_prefetch(&by_value_[first_slot(soon.key, soon.value)]);
+    const Id earlier = std::exchange(by_value_[slot_of(write.key, write.value)], id);
+    if (earlier == kNoId && write.value != initials_[write.key]) continue;
+    return history.error_at(
+        history[write.txn],
+        fmt::format("expected each value once per key, found {:.60} for key {:.60} {}",
+                    plain_value(write.value).to_json(), plain_value(names_[write.key]).to_json(),
+                    earlier == kNoId ? "also as its initial value"
+                                     : fmt::format("also in operation {}",
+                                                   history[writes_[earlier].txn].invoke_index())));
+  }
+  return {};
+}
+
+void Writes::index_by_key() {
   key_starts_.assign(keys() + 2, 0);
   for (const Write& write : writes_) ++key_starts_[write.key + 2];
   std::partial_sum(key_starts_.begin(), key_starts_.end(), key_starts_.begin());
   by_key_.resize(size());
   for (Id write = 0; write < size(); ++write)
     by_key_[key_starts_[writes_[write].key + 1]++] = write;
-
-  Id repeated = kNoId;  // the first in the history
-  for (Id key = 0; key < keys(); ++key) {
-    const auto first = by_key_.begin() + key_starts_[key];
-    const auto last = by_key_.begin() + key_starts_[key + 1];
-    std::ranges::sort(first, last, {}, [&](Id id) { return std::pair(writes_[id].value, id); });
-    for (auto at = first; at != last; ++at) {
-      const Scalar value = writes_[*at].value;
-      if (value == initials_[key] || (at != first && value == writes_[at[-1]].value))
-        repeated = std::min(repeated, *at);
-    }
-  }
-  if (repeated == kNoId) return {};
-  const Write& write = writes_[repeated];
-  return history.error_at(
-      history[write.txn],
-      fmt::format(
-          "expected each value once per key, found {:.60} for key {:.60} {}",
-          plain_value(write.value).to_json(), plain_value(names_[write.key]).to_json(),
-          write.value == initials_[write.key]
-              ? "also as its initial value"
-              : fmt::format("also in operation {}",
-                            history[writes_[find(write.key, write.value)].txn].invoke_index())));
 }
 
-Id Writes::find(Id key, Scalar value) const {
-  const std::span<const Id> ids = to_key(key);
-  const auto found =
-      std::ranges::lower_bound(ids, value, {}, [&](Id id) { return writes_[id].value; });
-  return found != ids.end() && writes_[*found].value == value ? *found : kNoId;
+size_t Writes::first_slot(Id key, Scalar value) const {
+  constexpr uint64_t kMixer = 0x9e3779b97f4a7c15;
+  const uint64_t mixed = static_cast<uint64_t>(value.bits) * kMixer + key;
+  return ((mixed ^ mixed >> 32) * kMixer >> 32) & (by_value_.size() - 1);
+}
+
+size_t Writes::slot_of(Id key, Scalar value) const {
+  for (size_t slot = first_slot(key, value);; slot = (slot + 1) & (by_value_.size() - 1)) {
+    const Id id = by_value_[slot];
+    if (id == kNoId || (writes_[id].key == key && writes_[id].value == value)) return slot;
+  }
 }
 
 void observed_steps(const Operation& txn, TxnSteps& steps) {

@@ -2,10 +2,10 @@
 #pragma once
 
 #include <span>
-#include <unordered_map>
 #include <vector>
 
 #include "checkers/history/txn_steps.h"
+#include "checkers/linearizable/interner.h"
 #include "checkers/txn/isolation.h"
 
 namespace assay::txn {
@@ -24,6 +24,8 @@ class Writes {
  public:
   // An input error for a malformed step, mixed kinds, or a value written to one key twice.
   static Result<Writes> of(const History& history, TxnModel model);
+  // Faster, for a history that of() has accepted.
+  static Writes of_accepted(const History& history, TxnModel model);
 
   // In order of transactions and steps.
   const Write& operator[](Id write) const { return writes_[write]; }
@@ -31,27 +33,32 @@ class Writes {
   Id first_of(Id txn) const { return txn_starts_[txn]; }  // up to first_of(txn + 1)
 
   Id keys() const { return static_cast<Id>(names_.size()); }
-  Id key_named(Scalar name) const { return key_ids_.at(name); }
+  Id key_named(Scalar name) const { return key_ids_.find(name); }
   Scalar name_of(Id key) const { return names_[key]; }
   Scalar initial_of(Id key) const { return initials_[key]; }
-  std::span<const Id> to_key(Id key) const {
+  std::span<const Id> to_key(Id key) const {  // in ascending order
     return std::span(by_key_).subspan(key_starts_[key], key_starts_[key + 1] - key_starts_[key]);
   }
-  Id find(Id key, Scalar value) const;  // kNoId if nobody wrote it
+  // kNoId if nobody wrote it.
+  Id find(Id key, Scalar value) const { return by_value_[slot_of(key, value)]; }
 
  private:
-  struct ScalarHash {
-    size_t operator()(Scalar s) const { return static_cast<size_t>(s.bits) * 8 + s.kind; }
-  };
-  void add(Id txn, const TxnSteps& steps, std::vector<Id>& last_writes);
+  explicit Writes(size_t transactions);
+  void add(Id txn, const TxnSteps& steps);
+  Result<void> finish(const History& history, TxnModel model);
   Result<void> take_initials(const HistoryHeader& header, TxnModel model);
-  Result<void> sort_by_key(const History& history);
+  Result<void> index_by_value(const History& history);
+  void index_by_key();
+  size_t first_slot(Id key, Scalar value) const;
+  size_t slot_of(Id key, Scalar value) const;  // where it is in `by_value_`, or would be
 
   std::vector<Write> writes_;
   std::vector<Id> txn_starts_, key_starts_;
-  std::vector<Id> by_key_;  // sorted by key and value
+  std::vector<Id> last_writes_;  // by key
+  std::vector<Id> by_key_;
+  std::vector<Id> by_value_;  // a hash table with linear probing
   std::vector<Scalar> names_, initials_;
-  std::unordered_map<Scalar, Id, ScalarHash> key_ids_;
+  linearizable::Interner key_ids_;
 };
 
 // The steps of an ok transaction with what it read; of another, as invoked.
