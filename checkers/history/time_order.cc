@@ -9,6 +9,7 @@
 #include <unordered_set>
 
 #include "checkers/base/formatting.h"
+#include "checkers/history/changed_lines.h"
 
 namespace assay {
 namespace {
@@ -133,23 +134,6 @@ size_t separate_overlaps(History& history) {
   return overlapping.size();
 }
 
-Result<History> with_changed_times(const History& history,
-                                   const std::function<Nanos(Nanos)>& changed) {
-  HistoryBuilder builder;
-  builder.set_header(history.header());
-  builder.set_source(history.source());
-  builder.allow_decreasing_times();
-  for (const std::string& warning : history.warnings()) builder.warn(warning);
-  Position position = 0;
-  Result<void> added;
-  history.for_each_line([&](Op line) {
-    line.time = changed(line.time);
-    if (added) added = builder.add(line, history.place_of(position++));
-  });
-  if (!added) return added.error();
-  return builder.build();
-}
-
 Result<std::vector<Position>> positions_by_time(const History& history) {
   auto events = client_events(history);
   if (!events) return events.error();
@@ -181,7 +165,7 @@ Result<History> sorted_by_time(History&& history) {
 }
 
 Result<History> sorted_by_time(const History& history) {
-  auto copy = with_changed_times(history, std::identity());
+  auto copy = with_changed_lines(history, [](Op&) {});
   if (!copy) return copy;
   return sorted_by_time(std::move(*copy));
 }
@@ -192,9 +176,9 @@ History starting_at_zero(const History& history) {
     if (line.time.count >= 0) earliest = std::min(earliest, line.time);
     if (line.time < kReturnsLast) latest = std::max(latest, line.time);
   });
-  auto shifted = with_changed_times(history, [&](Nanos time) {
-    if (time == kReturnsLast) time = std::max(earliest, latest + Nanos{1});
-    return time.count >= 0 ? time - earliest : time;
+  auto shifted = with_changed_lines(history, [&](Op& line) {
+    if (line.time == kReturnsLast) line.time = std::max(earliest, latest + Nanos{1});
+    if (line.time.count >= 0) line.time = line.time - earliest;
   });
   ASSAY_CHECK(shifted.ok(), "%s", shifted.ok() ? "" : shifted.error().message.c_str());
   return std::move(*shifted);
