@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "checkers/facts.h"
+#include "checkers/linearizable/explain/error_mapping.h"
 #include "checkers/linearizable/explain/last_order.h"
 #include "checkers/linearizable/explain/self_check.h"
 #include "checkers/words.h"
@@ -17,79 +19,36 @@ std::string named(const std::string& anomaly, Symbol key) {
   return anomaly + (anomaly == "stale read" ? " of " : " on ") + std::string(key.text());
 }
 
-// Whose word an invalid verdict rests on: judges once more with what failed near the witness taken
-// as of unknown outcome.
-class WhoseWord {
- public:
-  WhoseWord(const History& history, const KeyHistory& key, Position last,
-            const ShrinkLimits& limits)
-      : history_(history), part_(cut_at(key, last + 1)), limits_(limits) {
-    for (uint32_t i = 0; i < part_.ops.size(); ++i) {
-      const KeyOp& op = part_.ops[i];
-      if (op.type == OpType::kFail && op.f != Call::kRead) failures_.push_back(i);
-    }
-    if (failures_.size() > kNear) failures_.erase(failures_.begin(), failures_.end() - kNear);
-  }
+Outcome judge_to_the_end(const KeyHistory& key, const ShrinkLimits& limits) {
+  const Problem problem = prepare(key);
+  if (problem.events.empty()) return Outcome::kValid;
+  return impossible_until(problem, static_cast<uint32_t>(problem.events.size()) - 1, limits);
+}
 
-  static bool is_independent(std::string_view sentence) {
-    return sentence.starts_with(kIndependent);
-  }
-  std::string sentence() {
-    const std::string independent = kIndependent;
-    if (failures_.empty()) return independent + ": no operation near the witness failed";
-    switch (without(failures_)) {
-      case Outcome::kInvalid:
-        return independent + ": the violation remains with " +
-               counted(failures_.size(), "failed operation", "failed operations") +
-               " near the witness treated as indeterminate";
-      case Outcome::kUnknown:
-        return "dependence on your error mapping was not decided within the time budget";
-      case Outcome::kValid:
-        break;
-    }
-    limits_.work_max = kWorkForOne;
-    size_t tried = 0;
-    for (auto i = failures_.rbegin(); i != failures_.rend() && tried < kTriedAlone; ++i, ++tried) {
-      if (without({*i}) != Outcome::kValid) continue;
-      const Operation operation = history_[part_.ops[*i].id];
-      return compared_nothing(*i) == Outcome::kValid ? rests_on_comparison(operation)
-                                                     : rests_on_failure(operation);
-    }
-    return "assumes that failed operations had no effect, but depends on no single failure near "
-           "the witness";
-  }
-
- private:
-  static constexpr const char* kIndependent = "independent of your error mapping";
-  static constexpr std::ptrdiff_t kNear = 200;
-  static constexpr size_t kTriedAlone = 30;
-  static constexpr uint64_t kWorkForOne = 2'000'000;
-
-  Outcome without(const std::vector<uint32_t>& failures) const {
-    KeyHistory weaker = part_;
-    for (uint32_t i : failures) {
+std::string whose_word(const History& history, const KeyHistory& key, Position last,
+                       const ShrinkLimits& limits) {
+  const KeyHistory part = cut_at(key, last + 1);
+  FailedOperations failed;
+  for (uint32_t i = 0; i < part.ops.size(); ++i)
+    if (part.ops[i].type == OpType::kFail && part.ops[i].f != Call::kRead) failed.all.push_back(i);
+  failed.judge_with = [&](const std::vector<uint32_t>& unknown, const ShrinkLimits& within) {
+    KeyHistory weaker = part;
+    for (const uint32_t i : unknown) {
       weaker.ops[i].type = OpType::kInfo;
       weaker.ops[i].mismatch = false;
     }
-    return judged(weaker);
-  }
-  Outcome compared_nothing(uint32_t failure) const {
-    if (!part_.ops[failure].mismatch) return Outcome::kUnknown;
-    KeyHistory weaker = part_;
-    weaker.ops[failure].mismatch = false;
-    return judged(weaker);
-  }
-  Outcome judged(const KeyHistory& weaker) const {
-    const Problem problem = prepare(weaker);
-    if (problem.events.empty()) return Outcome::kValid;
-    return impossible_until(problem, static_cast<uint32_t>(problem.events.size()) - 1, limits_);
-  }
-
-  const History& history_;
-  const KeyHistory part_;
-  ShrinkLimits limits_;
-  std::vector<uint32_t> failures_;
-};
+    return judge_to_the_end(weaker, within);
+  };
+  failed.rests_on = [&](uint32_t i) {
+    KeyHistory weaker = part;
+    const bool compared = std::exchange(weaker.ops[i].mismatch, false);
+    const Operation operation = history[part.ops[i].id];
+    return compared && judge_to_the_end(weaker, limits) == Outcome::kValid
+               ? rests_on_comparison(operation)
+               : rests_on_failure(operation);
+  };
+  return error_mapping_sentence(std::move(failed), limits);
+}
 
 Position position_of(const KeyHistory& key, const Problem& problem, uint32_t event) {
   const uint32_t what = problem.events[event];
@@ -101,7 +60,7 @@ Told tell_unwritten(const History& history, const KeyGroup& group, const Unclaim
                     const Surroundings& surroundings) {
   ThinAir thin_air = tell_thin_air(history, group, *reads.first, surroundings);
   Told told{.verdict = {.name = key_name(group.key), .safety = Safety::kInvalid},
-            .rests = !WhoseWord::is_independent(thin_air.rests_on),
+            .rests = !thin_air.rests_on.starts_with(kIndependent),
             .operations = thin_air.story.witness.operations.size(),
             .last = thin_air.last};
   told.verdict.reason = named(thin_air.story.anomaly, group.key);
@@ -205,9 +164,9 @@ std::string whose_word(const History& history, const KeyGroup& group,
                        const std::set<Scalar>& values, Position last, const ShrinkLimits& limits) {
   if (!values.empty()) {
     Case part = case_of_values(history, group, values, Failures::kAll);
-    if (impossible(part, limits)) return WhoseWord(history, part.judged, last, limits).sentence();
+    if (impossible(part, limits)) return whose_word(history, part.judged, last, limits);
   }
-  return WhoseWord(history, key_history(history, group), last, limits).sentence();
+  return whose_word(history, key_history(history, group), last, limits);
 }
 
 // "the operations on 4 and 5": which the values are, as far as they are few.
@@ -263,7 +222,7 @@ Told tell_invalid(const History& history, const KeyGroup& group, const KeyFindin
   const std::string word = whose_word(history, group, values, told.last, limits);
   story.witness.lines.push_back(word);
   verdict.facts.emplace_back(fact::kRestsOn, word);
-  told.rests = !WhoseWord::is_independent(word);
+  told.rests = !word.starts_with(kIndependent);
   verdict.facts.emplace_back("decided by", std::string(to_string(result.found.stage)));
   verdict.counts = {{"operations", static_cast<int64_t>(group.ids.size())},
                     {"cannot be weakened", static_cast<int64_t>(core.ops.size())}};

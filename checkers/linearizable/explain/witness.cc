@@ -36,7 +36,12 @@ class Shrinker {
     const uint32_t start = latest_start();
     Problem window = cut(start);
     Core core{.ops = {}, .start = start, .last = last_, .minimal = true};
-    weaken(window);
+    weaken_in_runs(window, out_of_budget_, [&](const std::vector<uint8_t>& marks) {
+      auto weaker = weakened(window, marks);
+      if (!is_impossible(weaker, limits_.work_max_once)) return false;
+      window = std::move(weaker);
+      return true;
+    });
     core.minimal = !out_of_budget_;
     for (uint32_t op = 0; op < window.ops.size(); ++op) {
       if (!window.ops[op].optional) core.ops.push_back(window.ops[op].source);
@@ -162,34 +167,6 @@ class Shrinker {
     const SearchResult result = search(problem, options);
     work_left_ -= std::min(work_left_, result.counters.work + 1);
     return result.outcome == Outcome::kInvalid;
-  }
-
-  void weaken(Problem& problem) {
-    std::vector<uint32_t> strong;
-    auto list_strong = [&] {
-      strong.clear();
-      for (uint32_t op = 0; op < problem.ops.size(); ++op) {
-        if (!problem.ops[op].optional) strong.push_back(op);
-      }
-    };
-    list_strong();
-    for (size_t chunk = std::max<size_t>(strong.size() / 2, 1); !out_of_budget_;) {
-      bool changed = false;
-      for (size_t i = 0; i < strong.size() && !out_of_budget_;) {
-        std::vector<uint8_t> weak(problem.ops.size());
-        for (size_t j = i; j < std::min(i + chunk, strong.size()); ++j) weak[strong[j]] = 1;
-        Problem weaker = weakened(problem, weak);
-        if (is_impossible(weaker, limits_.work_max_once)) {
-          problem = std::move(weaker);
-          list_strong();
-          changed = true;
-        } else {
-          i += chunk;
-        }
-      }
-      if (chunk == 1 && !changed) return;
-      chunk = std::max<size_t>(chunk / 2, 1);
-    }
   }
 
   static Problem weakened(const Problem& problem, const std::vector<uint8_t>& weak) {

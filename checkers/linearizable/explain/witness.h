@@ -6,6 +6,7 @@
 // is still impossible was impossible before. Deleting a write would not: it invents stale reads.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -31,6 +32,33 @@ struct ShrinkLimits {
 inline ShrinkLimits limits_for_key(ShrinkLimits limits, size_t n) {
   if (n >= 5) limits.work_max /= 10, limits.work_max_once /= 10;
   return limits;
+}
+
+// Weakens ever smaller runs of the operations that must have happened. `try_weaker` gets a mark for
+// each operation of `problem`, and replaces it and returns true if it stays impossible.
+void weaken_in_runs(const auto& problem, const bool& is_out_of_budget, const auto& try_weaker) {
+  std::vector<uint32_t> strong;
+  const auto list_strong = [&] {
+    strong.clear();
+    for (uint32_t op = 0; op < problem.ops.size(); ++op)
+      if (!problem.ops[op].optional) strong.push_back(op);
+  };
+  list_strong();
+  for (size_t run = std::max<size_t>(strong.size() / 2, 1); !is_out_of_budget;) {
+    bool changed = false;
+    for (size_t i = 0; i < strong.size() && !is_out_of_budget;) {
+      std::vector<uint8_t> marks(problem.ops.size());
+      for (size_t j = i; j < std::min(i + run, strong.size()); ++j) marks[strong[j]] = 1;
+      if (try_weaker(marks)) {
+        list_strong();
+        changed = true;
+      } else {
+        i += run;
+      }
+    }
+    if (run == 1 && !changed) return;
+    run = std::max<size_t>(run / 2, 1);
+  }
 }
 
 // `event` is that of a SearchResult which proved the problem invalid.

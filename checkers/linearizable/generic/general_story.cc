@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/linearizable/direct/direct.h"
+#include "checkers/linearizable/explain/error_mapping.h"
 #include "checkers/serving_node.h"
 #include "checkers/words.h"
 
@@ -191,65 +192,6 @@ class GeneralTeller {
   const bool timed_;
 };
 
-// Judges what comes up to a position with failures taken as unknown.
-class GeneralWord {
- public:
-  GeneralWord(const History& history, const assay::Model& model, const PartGroup& group,
-              Position last, const ShrinkLimits& limits)
-      : history_(history), model_(model), group_(group), last_(last), limits_(limits) {
-    for (uint32_t id : group.ids) {
-      const Operation operation = history[id];
-      if (operation.invoke_position() > last || operation.type() != OpType::kFail) continue;
-      ModelOp op{operation.f(), operation.key(), operation.argument(), Value(), OpType::kInfo};
-      if (model.role(history.header(), operation, op) == CallRole::kMay) failures_.push_back(id);
-    }
-    if (failures_.size() > kNear) failures_.erase(failures_.begin(), failures_.end() - kNear);
-  }
-
-  std::string sentence() const {
-    const std::string independent = "independent of your error mapping";
-    if (failures_.empty()) return independent + ": no operation near the witness failed";
-    const Outcome all = without(failures_, limits_.work_max);
-    if (all == Outcome::kInvalid) {
-      return independent + ": the violation remains with " +
-             counted(failures_.size(), "failed operation", "failed operations") +
-             " near the witness treated as indeterminate";
-    }
-    if (all == Outcome::kUnknown) {
-      return "dependence on your error mapping was not decided within the time budget";
-    }
-    size_t tried = 0;
-    for (auto id = failures_.rbegin(); id != failures_.rend() && tried < kTriedAlone; ++id) {
-      ++tried;
-      if (without({*id}, kWorkForOne) == Outcome::kValid) return rests_on_failure(history_[*id]);
-    }
-    return "assumes that failed operations had no effect, but depends on no single failure near "
-           "the witness";
-  }
-
- private:
-  static constexpr std::ptrdiff_t kNear = 200;
-  static constexpr size_t kTriedAlone = 30;
-  static constexpr uint64_t kWorkForOne = 2'000'000;
-
-  Outcome without(std::vector<uint32_t> failures, uint64_t work_max) const {
-    GeneralSearchOptions options;
-    options.work_max = work_max;
-    options.exhausted = limits_.exhausted;
-    const GeneralOptions weaker{.unknown = std::move(failures), .end = last_ + 1};
-    if (const auto direct = check_directly(history_, model_, group_, weaker, options))
-      return direct->found.outcome;
-    return general_search(prepare(history_, model_, group_, weaker), options).outcome;
-  }
-
-  const History& history_;
-  const assay::Model& model_;
-  const PartGroup& group_;
-  const Position last_;
-  const ShrinkLimits& limits_;
-  std::vector<uint32_t> failures_;
-};
-
 }  // namespace
 
 Story tell(const History& history, const assay::Model& model, const PartGroup& group,
@@ -259,7 +201,24 @@ Story tell(const History& history, const assay::Model& model, const PartGroup& g
 
 std::string whose_word(const History& history, const assay::Model& model, const PartGroup& group,
                        Position last, const ShrinkLimits& limits) {
-  return GeneralWord(history, model, group, last, limits).sentence();
+  FailedOperations failed;
+  for (const uint32_t id : group.ids) {
+    const Operation operation = history[id];
+    if (operation.invoke_position() > last || operation.type() != OpType::kFail) continue;
+    ModelOp op{operation.f(), operation.key(), operation.argument(), Value(), OpType::kInfo};
+    if (model.role(history.header(), operation, op) == CallRole::kMay) failed.all.push_back(id);
+  }
+  failed.judge_with = [&](std::vector<uint32_t> unknown, const ShrinkLimits& within) {
+    GeneralSearchOptions options;
+    options.work_max = within.work_max;
+    options.exhausted = within.exhausted;
+    const GeneralOptions weaker{.unknown = std::move(unknown), .end = last + 1};
+    if (const auto direct = check_directly(history, model, group, weaker, options))
+      return direct->found.outcome;
+    return general_search(prepare(history, model, group, weaker), options).outcome;
+  };
+  failed.rests_on = [&](uint32_t id) { return rests_on_failure(history[id]); };
+  return error_mapping_sentence(std::move(failed), limits);
 }
 
 }  // namespace assay::linearizable

@@ -28,7 +28,12 @@ class GeneralShrinker {
     const GeneralProblem prefix = until(core.last);
     choose_start(prefix);
     GeneralProblem window = from_event(prefix, start_);
-    weaken(window);
+    weaken_in_runs(window, out_of_budget_, [&](const std::vector<uint8_t>& marks) {
+      auto weaker = weakened(window, marks);
+      if (!is_impossible(weaker, limits_.work_max_once)) return false;
+      window = std::move(weaker);
+      return true;
+    });
     core.minimal = !out_of_budget_;
     for (const GeneralOp& op : window.ops) {
       op.optional ? void(++core.open) : core.ops.push_back(op.id);
@@ -110,34 +115,6 @@ class GeneralShrinker {
     std::sort(states.begin(), states.end());
     states.erase(std::unique(states.begin(), states.end()), states.end());
     return states;
-  }
-
-  void weaken(GeneralProblem& problem) {
-    std::vector<uint32_t> strong = strong_of(problem);
-    for (size_t chunk = std::max<size_t>(strong.size() / 2, 1); !out_of_budget_;) {
-      bool changed = false;
-      for (size_t i = 0; i < strong.size() && !out_of_budget_;) {
-        std::vector<uint8_t> marks(problem.ops.size());
-        for (size_t j = i; j < std::min(i + chunk, strong.size()); ++j) marks[strong[j]] = 1;
-        GeneralProblem weaker = weakened(problem, marks);
-        if (is_impossible(weaker, limits_.work_max_once)) {
-          problem = std::move(weaker);
-          strong = strong_of(problem);
-          changed = true;
-        } else {
-          i += chunk;
-        }
-      }
-      if (chunk == 1 && !changed) return;
-      chunk = std::max<size_t>(chunk / 2, 1);
-    }
-  }
-  static std::vector<uint32_t> strong_of(const GeneralProblem& problem) {
-    std::vector<uint32_t> strong;
-    for (uint32_t op = 0; op < problem.ops.size(); ++op) {
-      if (!problem.ops[op].optional) strong.push_back(op);
-    }
-    return strong;
   }
 
   GeneralSearchOptions search_options(uint64_t work_max) const {
