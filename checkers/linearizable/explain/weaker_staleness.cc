@@ -40,14 +40,10 @@ class Ages {
 
   // The key with each read begun so much earlier, and before all else of that moment.
   KeyHistory with(int64_t age) const {
-    std::vector<Moment> moments;
-    for (const auto& [position, moment] : lines_) {
-      moments.push_back(moment);
-      if (moment.is_shifted) moments.back().time -= age;
-    }
-    std::stable_sort(moments.begin(), moments.end(), [](const Moment& a, const Moment& b) {
-      return std::pair(a.time, !a.is_shifted) < std::pair(b.time, !b.is_shifted);
-    });
+    std::vector<Moment> early, others, moments(lines_.size());  // the first two stay in order
+    for (const auto& [position, moment] : lines_) (moment.is_shifted ? early : others).push_back(moment);
+    for (Moment& moment : early) moment.time -= age;
+    std::ranges::merge(early, others, moments.begin(), {}, &Moment::time, &Moment::time);
     KeyHistory shifted{.key = key_.key, .conventions = key_.conventions, .ops = {}};
     std::vector<uint32_t> at(key_.ops.size());
     for (Position p = 0; p < moments.size(); ++p) {
