@@ -10,7 +10,8 @@ const std::vector<const Model*>& all_models() {
   static const std::vector<const Model*> models = {
       &register_model(),  &cas_register_model(),  //
       &multi_register_model(), &mutex_model(),    //
-      &kv_model(),        &set_model(),
+      &kv_model(),        &set_model(),       //
+      &fifo_queue_model(),
   };
   return models;
 }

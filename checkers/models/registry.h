@@ -19,5 +19,6 @@ const Model& multi_register_model();
 const Model& mutex_model();
 const Model& kv_model();
 const Model& set_model();
+const Model& fifo_queue_model();
 
 }  // namespace assay

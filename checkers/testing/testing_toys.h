@@ -132,6 +132,32 @@ class MutexToy : public Toy {
   }
 };
 
+// enqueue, dequeue: the state is the messages, the oldest first; an empty result is null.
+class QueueToy : public Toy {
+ public:
+  std::string model() const override { return "fifo-queue"; }
+  std::string initial() const override { return ""; }
+  ToyOp draw(Rng& rng) const override {
+    if (rng.chance(1, 2)) return {.kind = 'q'};
+    return {.kind = 'e', .arg = std::string(1, static_cast<char>('a' + rng.below(3)))};
+  }
+  std::string draw_result(const ToyOp& op, Rng& rng) const override {
+    return op.kind == 'q' ? draw(rng).arg : "";
+  }
+  bool observes(const ToyOp&) const override { return false; }
+  bool apply(const ToyOp& op, std::string& state, std::string& result) const override {
+    if (op.kind == 'q') result = state.substr(0, 1);
+    state = op.kind == 'q' ? state.substr(result.size()) : state + op.arg;
+    return true;
+  }
+  void fill(const ToyOp& op, const std::string& name, Op& line, Value& result) const override {
+    line.f = Symbol(op.kind == 'q' ? "dequeue" : "enqueue");
+    line.key = Symbol(name);
+    if (op.kind == 'e') line.value = Value(op.arg);
+    if (!op.result.empty()) result = Value(op.result);
+  }
+};
+
 // txn: the state is the values of x and y; arg and result are steps such as "rx1wy2".
 class MultiRegisterToy : public Toy {
  public:
@@ -330,6 +356,7 @@ class ToyOracle {
   std::unordered_set<std::string> seen_;
 };
 
+// Without QueueToy, whose repeated messages the search decides only in short histories.
 inline std::vector<std::unique_ptr<Toy>> all_toys() {
   std::vector<std::unique_ptr<Toy>> toys;
   toys.push_back(std::make_unique<MultiRegisterToy>());

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/message_calls.h"
 #include "checkers/linearizable/direct/direct_part.h"
 #include "checkers/models/registry.h"
 
@@ -29,8 +30,9 @@ std::vector<KeyOp> live_operations(const History& history, const PartGroup& grou
       op.type = OpType::kInfo;
       op.ret = kOpen;
     }
-    if (const Symbol f = operation.f(); f == f::read || f == kGet) {
-      if (op.type != OpType::kOk || !reads_claimed) continue;
+    if (const Symbol f = operation.f();
+        f == f::read || f == kGet || (f == f::dequeue && op.type == OpType::kOk)) {
+      if (op.type != OpType::kOk || (!reads_claimed && f != f::dequeue)) continue;
       if (!null_is_value && operation.result_scalar() == Scalar{}) continue;
       op.f = Call::kRead;
     }
@@ -89,6 +91,7 @@ std::optional<DirectResult> check_directly(const History& history, const assay::
   const auto check = &model == &set_model()              ? check_unique_adds
                      : &model == &kv_model()             ? check_unique_appends
                      : &model == &multi_register_model() ? check_unique_transactions
+                     : &model == &fifo_queue_model()     ? check_unique_messages
                                                          : nullptr;
   if (check == nullptr) return std::nullopt;
   DirectPart part{history,

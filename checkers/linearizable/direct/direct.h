@@ -4,6 +4,7 @@
 //   set             unique adds and no removes: the reads must be nested, and order the adds
 //   kv              unique puts and appends: each get spells out the writes that produced it
 //   multi-register  unique values: each read names its writer, which prunes a search
+//   fifo-queue      unique messages: each dequeue names its enqueue
 #pragma once
 
 #include <optional>

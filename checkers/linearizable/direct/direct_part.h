@@ -13,7 +13,8 @@ struct DirectPart {
   const History& history;
   const ModelPart& part;
   const SearchOptions& options;
-  KeyHistory key;  // reads are Call::kRead, and all other operations start as Call::kWrite
+  KeyHistory
+      key;  // reads and answered dequeues are Call::kRead, and all else starts as Call::kWrite
 
   Operation operation(size_t index) const { return history[key.ops[index].id]; }
   bool is_read(size_t index) const { return key.ops[index].f == Call::kRead; }
@@ -34,5 +35,6 @@ std::string brief_json(const Value& value);
 std::optional<DirectResult> check_unique_adds(DirectPart& part);
 std::optional<DirectResult> check_unique_appends(DirectPart& part);
 std::optional<DirectResult> check_unique_transactions(DirectPart& part);
+std::optional<DirectResult> check_unique_messages(DirectPart& part);
 
 }  // namespace assay::linearizable

@@ -89,9 +89,13 @@ ToyHistory before(ToyHistory ops, Position end) {
   return ops;
 }
 
-void compare_with_brute_force(const Toy& toy) {
+uint64_t seeds_wanted() {
   const char* wanted = std::getenv("ASSAY_HISTORIES");
-  const uint64_t seeds = wanted != nullptr ? std::strtoull(wanted, nullptr, 10) : 6'000;
+  return wanted != nullptr ? std::strtoull(wanted, nullptr, 10) : 6'000;
+}
+
+void compare_with_brute_force(const Toy& toy) {
+  const uint64_t seeds = seeds_wanted();
   const assay::Model& model = *find_model(toy.model());
   ToyOracle oracle;
   uint64_t valid = 0, invalid = 0;
@@ -136,10 +140,72 @@ TEST(DirectCheck, OfTransactionsAgreesWithBruteForce) {
   compare_with_brute_force(MultiRegisterToy());
 }
 
+class UniqueQueueToy : public QueueToy {
+ public:
+  ToyOp draw(Rng& rng) const override {
+    ToyOp op = QueueToy::draw(rng);
+    if (op.kind == 'e') op.arg = std::string(1, ++last_);
+    return op;
+  }
+
+ private:
+  mutable char last_ = '0';
+};
+
+// Exchanged answers keep each message unique, so that only the order can be wrong.
+ToyHistory draw_queue_history(Rng& rng) {
+  ToyHistory ops = draw_history(UniqueQueueToy(),
+                                {.processes = 1 + static_cast<int>(rng.below(5)),
+                                 .operations = 2 + static_cast<int>(rng.below(12)),
+                                 .info_percent = 15 * static_cast<int>(rng.below(3))},
+                                rng);
+  for (uint64_t changes = rng.below(8); changes > 0; --changes) {
+    ToyOp &one = ops[rng.below(ops.size())], &other = ops[rng.below(ops.size())];
+    if (one.kind == 'q' && other.kind == 'q') std::swap(one.result, other.result);
+    if (one.kind == 'q' && rng.chance(1, 4)) one.result = other.result;
+    if (one.ret != kOpen && rng.chance(1, 16)) one.type = OpType::kFail;
+  }
+  return ops;
+}
+
+TEST(DirectCheck, OfQueuesAgreesWithBruteForce) {
+  const QueueToy toy;
+  const assay::Model& model = fifo_queue_model();
+  ToyOracle oracle;
+  uint64_t valid = 0, overtaken = 0, not_empty = 0;
+  for (uint64_t seed = 1; seed <= seeds_wanted(); ++seed) {
+    Rng rng(seed);
+    const ToyHistory ops = draw_queue_history(rng);
+    const History history = history_of(toy, {ops});
+    const PartGroup group = group_by_part(history, model)[0];
+    const auto result = check_directly(history, model, group, {}, {.want_order = true});
+    const auto trace = [&] { return "seed " + std::to_string(seed) + "\n" + to_text(ops); };
+    ASSERT_TRUE(result) << trace();
+    ASSERT_EQ(result->found.outcome == Outcome::kValid, oracle.valid(toy, ops)) << trace();
+    if (result->found.outcome == Outcome::kValid) {
+      ++valid;
+      ASSERT_EQ(replay(history, model, group, result->order), "") << trace();
+      continue;
+    }
+    overtaken += result->cause.find("overtook") != std::string::npos;
+    not_empty += result->cause.find("not empty") != std::string::npos;
+    ASSERT_FALSE(oracle.valid(toy, before(ops, result->last + 1))) << trace();
+    ToyHistory witness;
+    for (const uint32_t id : result->witness) witness.push_back(ops[id]);
+    ASSERT_FALSE(oracle.valid(toy, witness)) << trace();
+    ASSERT_EQ(check_model(history, model, Budget{}).safety, Safety::kInvalid);
+  }
+  EXPECT_GT(valid, seeds_wanted() / 4);
+  EXPECT_GT(overtaken, seeds_wanted() / 200);
+  EXPECT_GT(not_empty, seeds_wanted() / 20);
+}
+
 // Here values repeat, and texts are prefixes of each other.
 TEST(DirectCheck, IsRightOrDeclinesWhenValuesRepeat) {
   ToyOracle oracle;
-  for (const auto& toy : all_toys()) {
+  auto toys = all_toys();
+  toys.push_back(std::make_unique<QueueToy>());
+  for (const auto& toy : toys) {
     for (uint64_t seed = 1; seed <= 4'000; ++seed) {
       Rng rng = Rng(seed).stream(toy->model());
       ToyHistory ops = draw_history(*toy, {.operations = 2 + static_cast<int>(rng.below(5))}, rng);

@@ -174,7 +174,8 @@ std::vector<PartGroup> parts_by_key(const History& history) {
 }  // namespace
 
 std::vector<PartGroup> group_by_part(const History& history, const assay::Model& model) {
-  if (&model == &set_model() || &model == &kv_model() || &model == &mutex_model())
+  if (&model == &set_model() || &model == &kv_model() || &model == &mutex_model() ||
+      &model == &fifo_queue_model())
     return parts_by_key(history);
   Connected connected;
   std::vector<size_t> first(history.size());
