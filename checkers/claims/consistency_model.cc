@@ -11,13 +11,24 @@ namespace assay {
 std::span<const ConsistencyModel> all_consistency_models() {
   using enum IsolationLevel;
   using enum TxnOrder;
-  static constexpr ConsistencyModel kModels[] = {
-      {kReadUncommitted, kAny},     {kReadUncommitted, kSession},     {kReadUncommitted, kRealTime},
-      {kReadCommitted, kAny},       {kReadCommitted, kSession},       {kReadCommitted, kRealTime},
-      {kMonotonicAtomicView, kAny}, {kMonotonicAtomicView, kSession}, {kReadAtomic, kAny},
-      {kReadAtomic, kSession},      {kCausal, kSession},              {kConsistentView, kAny},
-      {kSnapshot, kAny},            {kSnapshot, kSession},            {kSnapshot, kRealTime},
-      {kSerializable, kAny},        {kSerializable, kSession},        {kSerializable, kRealTime}};
+  static constexpr ConsistencyModel kModels[] = {{kReadUncommitted, kAny},
+                                                 {kReadUncommitted, kSession},
+                                                 {kReadUncommitted, kRealTime},
+                                                 {kReadCommitted, kAny},
+                                                 {kReadCommitted, kSession},
+                                                 {kReadCommitted, kRealTime},
+                                                 {kMonotonicAtomicView, kAny},
+                                                 {kMonotonicAtomicView, kSession},
+                                                 {kReadAtomic, kAny},
+                                                 {kReadAtomic, kSession},
+                                                 {kCausal, kSession},
+                                                 {kConsistentView, kAny},
+                                                 {kSnapshot, kAny},
+                                                 {kSnapshot, kSession},
+                                                 {kSnapshot, kRealTime},
+                                                 {kSerializable, kAny},
+                                                 {kSerializable, kSession},
+                                                 {kSerializable, kRealTime}};
   return kModels;
 }
 

@@ -58,7 +58,8 @@ bool has_earlier_write_step(const History& history, const Operation& reader, con
     if (history[id].invoke_position() > reader.return_position()) break;
     if (!history[id].argument_steps(steps)) continue;
     for (const TxnStep& step : steps.steps)
-      if (step.kind == StepKind::kWrite && !step.is_list && steps.values[step.first] == plain_scalar(value))
+      if (step.kind == StepKind::kWrite && !step.is_list &&
+          steps.values[step.first] == plain_scalar(value))
         return true;
   }
   return false;

@@ -17,7 +17,7 @@ namespace assay {
 class LineScanner {
  public:
   // False: not taken, and op holds nothing of use.
-  // A value that is a usual list of steps goes to `flat` instead, if given; otherwise that is empty.
+  // If given, `flat` gets a value that is a usual list of steps, and is otherwise left empty.
   bool scan(std::string_view line, Op& op, TxnSteps* flat = nullptr);
   // The same for any object, as another tool may have written it.
   bool scan_members(std::string_view text, Value::Object& members);
