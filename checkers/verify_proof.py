@@ -11,7 +11,7 @@ import gzip, json, subprocess, sys
 
 CALLS = {"register": {"read", "write", "delete"}, "cas-register": {"read", "write", "cas", "delete"},
          "kv": {"get", "put", "append", "delete"}, "set": {"add", "remove", "read"}, "mutex": {"acquire", "release"},
-         "multi-register": {"read", "write"}}
+         "multi-register": {"read", "write"}, "fifo-queue": {"enqueue", "dequeue"}}
 
 
 def plain(value):  # 1 and 1.0 are one number
@@ -76,7 +76,9 @@ def steps(op, rules):  # what it did, as (f, key, value) each; nothing: it says 
         raw = op["answer"] if known and op["answer"] is not None else op["asked"]
         done = [({"r": "read", "w": "write"}.get(g, g), k if isinstance(k, str) else text(k), v) for g, k, v in raw]
     else:
-        done = [(f, key, op["answer"] if f in ("read", "get") else op["asked"])]
+        done = [(f, key, op["answer"] if f in ("read", "get", "dequeue") else op["asked"])]
+        if f == "dequeue" and known and op["answer"] is None and rules["null_read"] == "unknown":
+            return []
     mute = lambda v: not known or (v is None and rules["null_read"] == "unknown")
     return [(g, k, v) for g, k, v in done if g not in ("read", "get") or not mute(v)]
 
@@ -91,6 +93,11 @@ def apply(state, model, op, step):
         need(sorted(map(text, value or [])) == sorted(state[key]), f"read {value}, but the state was {sorted(state[key])}")
     elif model == "set":
         state[key] = state[key] | {text(value)} if f == "add" else state[key] - {text(value)}
+    elif f == "enqueue":
+        state[key].append(text(value))
+    elif f == "dequeue":
+        oldest = state[key].pop(0) if state[key] else "null"
+        need(op["type"] != "ok" or text(value) == oldest, f"dequeued {value}, but the oldest message was {oldest}")
     elif f in ("read", "get"):
         need(text(value) == state[key], f"read {value}, but the state was {state[key]}")
     elif f == "cas":
@@ -114,6 +121,8 @@ def must_be_there(op, rules):
 
 
 def start(model, initial):
+    if model == "fifo-queue":
+        return []
     if model == "set":
         return frozenset(map(text, initial or []))
     return initial not in (None, False, "free") if model == "mutex" else text(initial)

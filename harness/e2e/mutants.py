@@ -16,7 +16,7 @@ PARTS = ["linearizable/" + name for name in (
     "generic/general_order", "register/search_test", "register/unique_test", "explain/mending_test",
     "generic/general_search_test")]
 PARTS += ["model"] + ["models/" + name for name in (
-    "kv", "multi_register", "mutex", "register", "registry", "set")]
+    "fifo_queue", "kv", "multi_register", "mutex", "register", "registry", "set")]
 PARTS += ["history/" + name for name in (
     "history", "op", "symbol", "value", "time", "vocabulary", "json_text")]
 # The tests of a file, and how many histories they draw for one of HISTORIES.

@@ -29,6 +29,8 @@ std::vector<Sample> samples() {
       {{"kv"}, {R"(0 put "a")", R"(1 append "b")", R"(2 get nil => "ab")"}},
       {{"mutex"},
        {"0 acquire nil", "0 release nil", "1 acquire nil", "1 release nil", "2 acquire nil"}},
+      {{"fifo-queue"},
+       {"0 enqueue 1", "1 enqueue 2", "2 dequeue nil => 1", "0 dequeue nil => 2", "1 dequeue nil"}},
       {{"linearizable-set"},
        {"0 add 1", "1 read nil => [1]", "2 remove 1", "0 add 2", "1 read nil => [2]"}},
       {{"multi-register", "rw-register", "long-fork"},
