@@ -20,6 +20,7 @@
 #include "checkers/txn/isolation.h"
 #include "checkers/foreign/input_keys.h"
 #include "checkers/foreign/rechecks.h"
+#include "checkers/foreign/sequential_claim.h"
 #include "checkers/foreign/type_mismatch.h"
 #include "checkers/foreign/unused_fields.h"
 
@@ -156,6 +157,7 @@ Result<History> history_to_check(const std::string& path, const Conventions& con
   if (!history) return history;
   apply(conventions, *history);
   if (auto fit = options_fit_transactions(*history, conventions); !fit) return fit.error();
+  if (auto claim = claim_sequential_reads(conventions.checkers, *history); !claim) return claim.error();
   use_model_names(*history);
   if (conventions.key_field && conventions.program != nullptr &&
       (conventions.program->traits().partitions ||
@@ -168,31 +170,25 @@ Result<History> history_to_check(const std::string& path, const Conventions& con
   return conventions.key ? only_key(*history, Symbol(*conventions.key)) : std::move(history);
 }
 
-Result<void> confirm_fields(const std::string& path, const Conventions& conventions, const Budget& budget, Checked& checked) {
-  const auto read_again = [&](const std::string& entry, std::optional<EventOrder> order) {
+// The doubts refer to all arguments.
+std::vector<Doubt> doubts_about(const History& history, Safety safety, const std::string& path,
+                                const Conventions& conventions, const Budget& budget) {
+  if (safety != Safety::kValid && safety != Safety::kInvalid) return {};
+  const CheckAgain check_again = [&](const Rereading& rereading) {
     Conventions other = conventions;
-    other.mapping += "\n" + entry;
-    if (order) other.order = order;
-    return history_to_check(path, other, budget, &checked.history);
+    other.mapping += "\n" + rereading.entry;
+    if (rereading.order) other.order = rereading.order;
+    if (rereading.independent) other.independent = rereading.independent;
+    return try_reading(history_to_check(path, other, budget, &history), budget, other.checkers);
   };
-  const Result<void> sure = confirm_unused_fields(checked.history, checked.verdict.safety, conventions.checkers, budget, read_again);
-  return sure ? sure : about_file(checked.history, sure.error());
-}
-
-// For a program and another tool's history: an error if a guess about keys has decided the verdict.
-Result<void> confirm_keys(const std::string& path, Conventions conventions, const Budget& budget,
-                          Checked& checked) {
-  const History& history = checked.history;
-  if (!history.header().workload.empty() || history.size() == 0 || conventions.key_field ||
-      conventions.key)
-    return {};
-  if (history[0].key().empty()) return confirm_one_state(checked.history, checked.verdict, budget);
-  if (conventions.independent || history.warnings().empty()) return {};
-  conventions.independent = false;
-  auto whole = read_as_asked(path, conventions, budget, &history);
-  if (!whole || !(*whole)[0].key().empty()) return {};
-  apply(conventions, *whole);
-  return confirm_pairs_are_keyed(checked.history, *whole, checked.verdict, budget);
+  std::vector<Doubt> doubts;
+  if (history.header().reading) {
+    doubts = doubts_about_fields(history, safety, check_again);
+    if (auto doubt = doubt_about_pairs(history, safety, check_again)) doubts.push_back(std::move(*doubt));
+  }
+  if (!conventions.key_field)
+    std::ranges::move(doubts_about_input_keys(history, safety, budget), std::back_inserter(doubts));
+  return doubts;
 }
 
 Budget memory_and_jobs(const CheckLimits& limits) {
@@ -262,27 +258,29 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
       (!conventions.original.failed &&
        (conventions.original.is_unnamed ||
         (conventions.original.hides_level && txn_model_of(checked.history))));
+  const auto doubts = [&](Safety safety) { return doubts_about(checked.history, safety, path, conventions, budget); };
   Clock::time_point deciding;
   budget.on_phase = [&](CheckPhase phase) {
     if (phase == CheckPhase::kDeciding) return void(deciding = Clock::now());
     checked.decide_time = since(deciding);
-    if (phase == CheckPhase::kRefuted && !order_in_doubt && !model_in_doubt && limits.refuted)
+    if (phase == CheckPhase::kRefuted && !order_in_doubt && !model_in_doubt && limits.refuted &&
+        doubts(Safety::kInvalid).empty())
       limits.refuted();
   };
   Proof* proof = conventions.prove ? &checked.proof : nullptr;
   auto verdict = check_history(checked.history, conventions.checkers, budget, proof);
   if (!verdict) return about_file(checked.history, verdict.error());
   checked.verdict = std::move(*verdict);
-  if (auto sure = confirm_fields(path, conventions, budget, checked); !sure) return sure.error();
+  if (conventions.program != nullptr && conventions.program->failure()) return *conventions.program->failure();
+  if (auto sure = settle(doubts(checked.verdict.safety), checked.verdict.safety); !sure)
+    return about_file(checked.history, sure.error());
   if (conventions.program != nullptr) {  // the conventions below are those of built-in models
     if (order_in_doubt) confirm_in_time_order(checked.history, conventions.checkers, budget, checked.verdict);
-    if (auto sure = confirm_keys(path, conventions, budget, checked); !sure)
-      return about_file(checked.history, sure.error());
     if (const auto& failure = conventions.program->failure()) return *failure;
     checked.check_time = since(read);
     return checked;
   }
-  if (checked.verdict.safety != Safety::kInvalid && !budget.exhausted()) {
+  if (checked.verdict.safety != Safety::kInvalid) {
     const Result<bool> replaced =
         confirm_absent_keys(checked.history, conventions.checkers, budget, checked.verdict);
     if (!replaced) return about_file(checked.history, replaced.error());
@@ -297,6 +295,7 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
       checked.proof = {};  // the initial value may have changed
     }
   }
+  confirm_sessions(checked.history, checked.verdict);
   confirm_guessed_model(conventions.original, checked.history, budget, checked.verdict);
   if (checked.verdict.safety == Safety::kInvalid && checked.history.header().workload.empty()) {
     // Advice must not take much longer than the check did.

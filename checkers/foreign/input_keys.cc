@@ -1,21 +1,16 @@
 #include "checkers/foreign/input_keys.h"
 
 #include <algorithm>
-#include <boost/algorithm/string/case_conv.hpp>
-#include <chrono>
 #include <map>
-#include <set>
 
 #include "checkers/base/formatting.h"
 #include "checkers/formats/independent_keys.h"
+#include "checkers/formats/reading_notes.h"
+#include "checkers/history/changed_lines.h"
 #include "checkers/program/workload_program.h"
-#include "checkers/registry.h"
-#include "checkers/selection.h"
 
 namespace assay {
 namespace {
-
-constexpr size_t kFieldsTriedMax = 4;  // each costs a check or two
 
 // A name alone is also looked for one level down, because requests often have a member per kind.
 Value member_at(const Value& input, std::string_view path) {
@@ -36,103 +31,80 @@ Value with_member(const Value& value, Symbol field, const Value& replacement) {
 }
 
 Result<History> with_changed_calls(const History& history, const std::function<void(Op&)>& change) {
-  HistoryBuilder builder;
-  builder.set_header(history.header());
-  builder.set_source(history.source());
-  builder.allow_decreasing_times();
-  for (const std::string& warning : history.warnings()) builder.warn(warning);
   std::map<Process, Symbol> keys;
-  Position position = 0;
-  Result<void> added;
-  history.for_each_line([&](Op line) {
-    if (line.process.is_client() && line.type == OpType::kInvoke) {
+  return with_changed_lines(history, [&](Op& line) {
+    if (!line.process.is_client()) return;
+    if (line.type == OpType::kInvoke) {
       change(line);
       keys[line.process] = line.key;
-    } else if (line.process.is_client()) {
-      line.key = keys[line.process];
     }
-    if (added) added = builder.add(line, history.place_of(position++));
+    line.key = keys[line.process];
   });
-  if (!added) return added.error();
-  return builder.build();
 }
 
-enum class KeySigns : uint8_t { kNamed, kStrong, kWeak, kNone };
-
-// A key is in every call, and has several values, which are not the names of the operations. The
-// signs are strong if those link different requests, and are more than the names of clients or
-// their nodes.
-KeySigns signs_of_key(const History& history, Symbol field) {
+// A key is in every call, and has several values, which recur and are not the names of the
+// operations. It links different requests, unless they differ in nothing else. So does the name of
+// a server, but a client mostly keeps to one.
+bool could_be_key(const History& history, Symbol field) {
   constexpr size_t kCallsThatRepeatAKey = 10;
+  const auto request = [&](size_t id) {
+    return std::pair(history[id].f(), with_member(history[id].argument(), field, {}));
+  };
   std::map<Symbol, size_t> first_calls;
   std::map<Process, Symbol> by_process;
-  bool links_requests = false, follows_client = true, names_operation = true;
+  bool links_requests = false, has_one_request = true;
+  bool follows_client = true, names_operation = true;
   for (size_t id = 0; id < history.size(); ++id) {
-    const Value input = history[id].argument(), member = member_at(input, field.text());
-    if (member.is_null()) return KeySigns::kNone;
+    const Value member = member_at(history[id].argument(), field.text());
+    if (member.is_null()) return false;
     const Symbol key = key_named(member);
     const size_t first = first_calls.try_emplace(key, id).first->second;
-    links_requests = links_requests || history[first].argument() != input;
+    links_requests = links_requests || request(first) != request(id);
+    has_one_request = has_one_request && request(0) == request(id);
     follows_client &= by_process.try_emplace(history[id].process(), key).first->second == key;
     names_operation &= key == history[id].f();
   }
-  if (first_calls.size() == 1 || names_operation) return KeySigns::kNone;
-  if (first_calls.size() == history.size())
-    return history.size() < kCallsThatRepeatAKey ? KeySigns::kWeak : KeySigns::kNone;
-  if (is_named_like_key(field)) return KeySigns::kNamed;
-  return links_requests && (!follows_client || by_process.size() == history.size())
-             ? KeySigns::kStrong
-             : KeySigns::kWeak;
+  if (first_calls.size() == 1 || names_operation) return false;
+  const bool recurs = first_calls.size() < history.size();
+  if (is_named_like_key(field)) return recurs || history.size() < kCallsThatRepeatAKey;
+  if (follows_client && by_process.size() < history.size() && is_named_like_participant(field))
+    return false;
+  return recurs && (links_requests || has_one_request);
 }
 
-using PossibleKeys = std::multimap<KeySigns, Symbol>;
-
-void add_possible_keys(const History& history, const Value& input, PossibleKeys& fields) {
+void add_possible_keys(const History& history, const Value& input, std::vector<Symbol>& fields) {
   if (!input.is_object()) return;
   for (const auto& [name, member] : input.as_object()) {
     add_possible_keys(history, member, fields);
-    if (!member.is_object()) fields.emplace(signs_of_key(history, name), name);
+    if (!member.is_object() && could_be_key(history, name))
+      fields.insert(is_named_like_key(name) ? fields.begin() : fields.end(), name);
   }
 }
 
+// It does if the result changes when all calls have the same value there.
+bool model_looks_at(Symbol field, const History& history, Safety safety, const Budget& budget) {
+  const Value first = member_at(history[0].argument(), field.text());
+  const auto on_one_key = with_changed_calls(
+      history, [&](Op& call) { call.value = with_member(call.value, field, first); });
+  const TriedReading blind = try_reading(on_one_key, budget);
+  if (blind.ran_out) return false;
+  if (blind.safety != safety) return true;
+  if (safety == Safety::kValid) return false;
+  const TriedReading whole = try_reading(keyed_by_field(history, "none"), budget);
+  return !whole.ran_out && whole.witness != blind.witness;
+}
+
+// A lock's [name token] may well name its holder.
+bool has_lock_with_token(const History& history) {
+  for (size_t id = 0; id < history.size(); ++id)
+    if (const Operation op = history[id]; (op.f().text() == "acquire" || op.f().text() == "lock") &&
+                                          op.type() == OpType::kOk && !op.result().is_null() &&
+                                          op.result() != op.argument())
+      return true;
+  return false;
+}
+
 }  // namespace
-
-bool is_named_like_key(Symbol field) {
-  const std::string word = boost::to_lower_copy(std::string(field.text()));
-  return word.find("key") != std::string::npos ||
-         std::set<std::string_view>{"k", "name", "object", "path", "register"}.contains(word);
-}
-
-// A wrong reading may be far harder to decide than the right one, or make the model throw.
-TriedReading try_reading(const Result<History>& history, Budget budget,
-                         const std::vector<std::string>& checkers) {
-  if (!history) return {.ran_out = history.error().over_memory_limit};
-  const auto program = budget.program != nullptr ? budget.program->another() : nullptr;
-  const auto end =
-      std::chrono::steady_clock::now() + std::chrono::milliseconds(10'000 + history->size());
-  budget.program = program.get();
-  budget.explains = false;
-  budget.on_phase = [](CheckPhase) {};
-  budget.exhausted = [end, exhausted = budget.exhausted] {
-    return exhausted() || std::chrono::steady_clock::now() > end;
-  };
-  // A single answer could outlast the budget, and cost the verdict that was already reached.
-  if (program) program->give_up_when(budget.exhausted);
-  const auto verdict = check_history(*history, checkers, budget);
-  if (!verdict || (program && program->failure())) return {.ran_out = budget.exhausted()};
-  return {verdict->safety, verdict->worst()->witness.value_or(Witness{}).operations,
-          verdict->safety == Safety::kUnknown};
-}
-
-const char* reading_word(Safety safety) {
-  if (safety == Safety::kValid) return "valid";
-  return safety == Safety::kInvalid ? "not valid" : "undecided";
-}
-
-void warn_of_unsettled(History& history, const std::string& option) {
-  history.warn(fmt::format(
-      "the verdict may be another with {}; there was not enough time or memory to try", option));
-}
 
 Result<History> keyed_by_field(const History& history, const std::string& field) {
   if (field == "none") return with_changed_calls(history, [](Op& call) { call.key = {}; });
@@ -145,64 +117,37 @@ Result<History> keyed_by_field(const History& history, const std::string& field)
                             [&](Op& call) { call.key = key_named(member_at(call.value, field)); });
 }
 
-Result<void> confirm_one_state(History& history, const Verdict& verdict, const Budget& budget) {
-  if (budget.program->failure() || budget.program->traits().shares_keys) return {};
-  PossibleKeys fields;
+std::vector<Doubt> doubts_about_input_keys(const History& history, Safety safety,
+                                           const Budget& budget) {
+  if (budget.program == nullptr || budget.program->traits().shares_keys ||
+      budget.program->traits().partitions || !history.header().workload.empty() ||
+      history.size() == 0 || !history[0].key().empty())
+    return {};
+  std::vector<Symbol> fields;
   add_possible_keys(history, history[0].argument(), fields);
-  fields.erase(KeySigns::kNone);
-  while (fields.size() > kFieldsTriedMax) fields.erase(std::prev(fields.end()));
-  if (const auto named = fields.find(KeySigns::kNamed); named != fields.end())
-    history.warn(fmt::format(
-        "all calls were checked against one state; --key-field {0} gives each {0} its own",
-        named->second.text()));
-  if (fields.empty() || !TriedReading{verdict.safety}.is_decided()) return {};
-  const TriedReading whole = verdict.safety == Safety::kValid
-                                 ? TriedReading{Safety::kValid}
-                                 : try_reading(keyed_by_field(history, "none"), budget);
-  for (const auto& [signs, member] : fields) {
-    const Symbol field = member;
-    const std::string name(field.text());
-    // A model that looks at the member keeps the keys apart itself, or it is no key.
-    const Value first = member_at(history[0].argument(), name);
-    const auto on_one_key = with_changed_calls(
-        history, [&](Op& call) { call.value = with_member(call.value, field, first); });
-    const TriedReading blind = try_reading(on_one_key, budget);
-    if (blind.ran_out && signs != KeySigns::kWeak)
-      warn_of_unsettled(history, "--key-field " + name);
-    if (blind != whole || blind.ran_out) continue;
-    const TriedReading keyed = try_reading(keyed_by_field(history, name), budget);
-    if (keyed.safety == verdict.safety) continue;
-    if (keyed.is_decided() && signs != KeySigns::kWeak)
-      return input_error(fmt::format(
-          "expected --key-field {0} or --key-field none, found a history that is {1} with a state "
-          "for each {0} and {2} with one for all",
-          name, reading_word(keyed.safety), reading_word(verdict.safety)));
-    history.warn(
-        fmt::format("the model ignores {0}, and all calls had one state; with --key-field {0}, "
-                    "each {0} has its own and the history is {1}",
-                    name, reading_word(keyed.safety)));
+  std::vector<Doubt> doubts;
+  for (const Symbol field : fields) {
+    const auto check = [&history, &budget, field, safety] {
+      // Such a model keeps the keys apart itself, or the member is no key.
+      if (model_looks_at(field, history, safety, budget)) return TriedReading{};
+      return try_reading(keyed_by_field(history, std::string(field.text())), budget);
+    };
+    doubts.push_back({fmt::format("--key-field {:.80}", field.text()), "--key-field none", check});
   }
-  return {};
+  return doubts;
 }
 
-Result<void> confirm_pairs_are_keyed(History& history, const History& whole, const Verdict& verdict,
-                                     const Budget& budget) {
-  // A model of one key fails on whole pairs, which proves nothing. But a lock's [name token] may
-  // well name its holder.
-  bool is_ambiguous = verdict.safety != Safety::kValid;
-  for (size_t id = 0; id < whole.size() && !is_ambiguous; ++id)
-    if (const Operation op = whole[id]; op.f().text() == "acquire" || op.f().text() == "lock")
-      is_ambiguous =
-          op.type() == OpType::kOk && !op.result().is_null() && op.result() != op.argument();
-  const TriedReading plain =
-      is_ambiguous ? try_reading(keyed_by_field(whole, "none"), budget) : TriedReading{};
-  if (plain.ran_out) warn_of_unsettled(history, "--independent no");
-  if (!plain.is_decided() || (plain.safety == Safety::kValid) == (verdict.safety == Safety::kValid))
-    return {};
-  return input_error(
-      fmt::format("expected --independent yes or no, found a history that is {} if its values are "
-                  "Jepsen's [key value] and {} otherwise",
-                  reading_word(verdict.safety), reading_word(plain.safety)));
+std::optional<Doubt> doubt_about_pairs(const History& history, Safety safety,
+                                       const CheckAgain& check_again) {
+  const PairGuess guess = history.header().reading->pairs;
+  if (guess == PairGuess::kWhole)
+    return Doubt{"--independent yes", "--independent no",
+                 std::bind_front(check_again, Rereading{.independent = true})};
+  // A model of one key fails on whole pairs, which proves nothing.
+  if (guess == PairGuess::kSplit && (safety != Safety::kValid || has_lock_with_token(history)))
+    return Doubt{"--independent no", "--independent yes",
+                 std::bind_front(check_again, Rereading{.independent = false})};
+  return std::nullopt;
 }
 
 }  // namespace assay

@@ -4,6 +4,8 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/facts.h"
+#include "checkers/formats/field_audit.h"
+#include "checkers/history/changed_lines.h"
 #include "checkers/history/header_member.h"
 #include "checkers/history/time_order.h"
 #include "checkers/history/txn_steps.h"
@@ -23,7 +25,7 @@ struct Alternative {
 std::optional<Value> observed_by(const Operation& op) {
   if (op.type() != OpType::kOk) return std::nullopt;
   Value result = op.result();
-  if (op.f() == f::read || op.f().text() == "get") return result;
+  if (is_read_name(op.f())) return result;
   if (op.f() == f::cas && op.argument().is_array()) return op.argument().as_array()[0];
   if (op.f() != f::txn || !result.is_array()) return std::nullopt;
   for (const Value& step : result.as_array()) {
@@ -124,30 +126,36 @@ std::vector<std::vector<Alternative>> combinations_of(const Alternatives& all) {
   return combined;
 }
 
+// A witness that is one read before any change to its key says only that the initial value differs.
+void name_initial_value(const History& history, Verdict& verdict) {
+  const std::optional<Witness>& witness = verdict.worst()->witness;
+  if (!witness || witness->operations.size() != 1) return;
+  const Operation read = history[witness->operations[0]];
+  const Value seen = observed_by(read).value_or(Value());
+  if (seen.is_null() || !is_plain(seen) || read.f() == f::txn) return;
+  for (size_t id = 0; id < read.id(); ++id)
+    if (const Operation op = history[id]; op.key() == read.key() && op.type() == OpType::kOk &&
+                                          !is_read_name(op.f()) &&
+                                          op.return_position() < read.invoke_position())
+      return;
+  verdict.facts.emplace_back(
+      fact::kConvention,
+      fmt::format("if keys begin with the value read, give {}", initial_alternative(seen).option));
+}
+
 bool found_no_key(Symbol name, OpType type, Symbol error) {
   return type == OpType::kFail && name == f::read && error.text() == "key-does-not-exist";
 }
 
 Result<History> with_absent_keys_read(const History& history) {
-  HistoryBuilder builder;
-  builder.set_header(history.header());
-  builder.set_source(history.source());
-  builder.allow_decreasing_times();  // its warning is copied below
-  Position position = 0;
-  Result<void> added;
-  history.for_each_line([&](const Op& original) {
-    Op line = original;
-    if (line.process.is_client() && line.error &&
-        found_no_key(line.f, line.type, line.error->cls)) {
-      line.type = OpType::kOk;
-      line.value = {};
-      line.error.reset();
-    }
-    if (added) added = builder.add(line, history.place_of(position++));
+  return with_changed_lines(history, [](Op& line) {
+    if (!line.process.is_client() || !line.error ||
+        !found_no_key(line.f, line.type, line.error->cls))
+      return;
+    line.type = OpType::kOk;
+    line.value = {};
+    line.error.reset();
   });
-  if (!added) return added.error();
-  for (const std::string& warning : history.warnings()) builder.warn(warning);
-  return builder.build();
 }
 
 }  // namespace
@@ -193,7 +201,8 @@ void confirm_for_any_initial(History& history, const std::vector<std::string>& c
     initial.apply(history.mutable_header());
     const Word word = word_only(history, checkers, budget);
     history.mutable_header() = original;
-    if (word != Word::kValid && word != Word::kVacuous) continue;
+    // Within the budget, unknown means that the model has no such state.
+    if (word == Word::kInvalid || (word == Word::kUnknown && !budget.exhausted())) continue;
     verdict = {.name = verdict.name};
     verdict.add({.name = "initial-value",
                  .safety = Safety::kUnknown,
@@ -284,6 +293,7 @@ void name_clearing_options(History& history, const std::vector<std::string>& che
     verdict.facts.emplace_back(fact::kValidWith, fmt::format("{}", fmt::join(options, " ")));
     return;
   }
+  name_initial_value(history, verdict);
 }
 
 }  // namespace assay

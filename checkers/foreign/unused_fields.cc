@@ -3,10 +3,8 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <span>
 
 #include "checkers/base/formatting.h"
-#include "checkers/foreign/input_keys.h"
 #include "checkers/formats/field_audit.h"
 #include "checkers/formats/independent_keys.h"
 #include "checkers/formats/reading_notes.h"
@@ -14,16 +12,7 @@
 #include "checkers/formats/timestamp.h"
 
 namespace assay {
-namespace doubts {
 namespace {
-
-constexpr size_t kFieldsLookedAtMax = 64, kReadingsTriedMax = 8;
-
-struct Doubt {
-  std::string entry;  // of a mapping
-  bool is_likely = true;
-  std::optional<EventOrder> order;
-};
 
 // What the values of one field suggest.
 class Suspect {
@@ -31,17 +20,19 @@ class Suspect {
   Suspect(const History& history, Symbol field, bool is_invalid)
       : history_(history), field_(field), is_invalid_(is_invalid) {}
 
-  std::vector<Doubt> doubts() const {
-    std::vector<Doubt> all;
-    const auto add = [&](std::string_view role, std::string_view words = "") -> Doubt& {
-      return all.emplace_back(Doubt{.entry = fmt::format("{}={}{}", role, field_.text(), words)});
+  std::vector<Rereading> meanings() const {
+    std::vector<Rereading> all;
+    const auto add = [&](std::string_view role, std::string_view words = "") -> Rereading& {
+      return all.emplace_back(Rereading{fmt::format("{}={}{}", role, field_.text(), words)});
     };
-    if (const std::optional<bool> is_likely = could_be_key()) add("key").is_likely = *is_likely;
+    if (could_be_key()) add("key");
     if (could_be_time()) add("time").order = EventOrder::kTime;
     if (could_mark_absence(true)) add("absent");
     if (could_mark_absence(false)) add("absent", ":false");
     if (is_invalid_ && could_mark_unknown()) add("info");
     if (is_invalid_ && could_be_result()) add("output");
+    for (const auto& [role, field] : history_.header().reading->passed_over)
+      if (field == field_) add(role);
     return all;
   }
 
@@ -54,9 +45,9 @@ class Suspect {
     return op.type() == OpType::kOk && is_read_name(op.f());
   }
 
-  // A key is in every call, and links reads with changes. So is the name of a server, but a client
-  // mostly keeps to one, and several keys pass as one state only while few reads could tell.
-  std::optional<bool> could_be_key() const {
+  // A key is in every call, and links reads with changes. Several keys pass as one state only while
+  // few reads could tell. The name of a server looks alike, but a client mostly keeps to one.
+  bool could_be_key() const {
     constexpr int kReadsThatProveOneState = 3;
     std::map<Symbol, std::set<Symbol>> operations;  // by value
     std::map<Process, Symbol> by_process;
@@ -66,7 +57,7 @@ class Suspect {
     for (size_t id = 0; id < history_.size(); ++id) {
       const Operation op = history_[id];
       const Value value = op.invoke_extra()[field_.text()];
-      if (!op.key().empty() || value.is_null() || value.is_bool()) return std::nullopt;
+      if (!op.key().empty() || value.is_null() || value.is_bool()) return false;
       const Symbol key = key_named(value);
       operations[key].insert(op.f());
       links_operations |= operations[key].size() > 1;
@@ -74,10 +65,11 @@ class Suspect {
       crossing_reads += is_read(op) && !last_changed.empty() && last_changed != key;
       if (!is_read_name(op.f())) last_changed = key;
     }
-    if (operations.size() < 2) return std::nullopt;
+    if (operations.size() < 2) return false;
     if (is_named_like_key(field_)) return true;
-    if (!links_operations || 2 * operations.size() > history_.size()) return std::nullopt;
-    if (!is_invalid_ && crossing_reads >= kReadsThatProveOneState) return std::nullopt;
+    if (!links_operations || 2 * operations.size() > history_.size()) return false;
+    if (!is_invalid_ && crossing_reads >= kReadsThatProveOneState) return false;
+    if (!is_named_like_participant(field_)) return true;
     const bool each_is_changed = std::ranges::none_of(
         operations, [](const auto& one) { return std::ranges::all_of(one.second, is_read_name); });
     return (is_invalid_ || each_is_changed) &&
@@ -156,42 +148,17 @@ class Suspect {
 };
 
 }  // namespace
-}  // namespace doubts
 
-Result<void> confirm_unused_fields(History& history, Safety safety,
-                                   const std::vector<std::string>& checkers, const Budget& budget,
-                                   const ReadAgain& read_again) {
-  if (!history.header().reading || !TriedReading{safety}.is_decided()) return {};
-  const std::span unused(history.header().reading->unused);
-  const bool is_invalid = safety == Safety::kInvalid;
-  size_t tried = 0;
-  for (const Symbol field : unused.first(std::min(unused.size(), doubts::kFieldsLookedAtMax))) {
-    for (const auto& [entry, is_likely, order] :
-         doubts::Suspect(history, field, is_invalid).doubts()) {
-      const std::string option =
-          fmt::format("--map {:.80?}{}", entry, order ? " --order time" : "");
-      const TriedReading other = ++tried > doubts::kReadingsTriedMax || budget.exhausted()
-                                     ? TriedReading{.ran_out = true}
-                                     : try_reading(read_again(entry, order), budget, checkers);
-      if (other.ran_out && is_likely)
-        return input_error(
-            fmt::format("expected {} or --map {:.80?}, found a field that may change the verdict, "
-                        "and too little time or memory to try both",
-                        option, fmt::format("ignore={}", field.text())));
-      if (other.ran_out) warn_of_unsettled(history, option);
-      if (other.safety == Safety::kUnknown || (other.safety == Safety::kInvalid) == is_invalid)
-        continue;
-      const char* word = reading_word(is_invalid ? Safety::kValid : Safety::kInvalid);
-      if (is_likely)
-        return input_error(fmt::format(
-            "expected {} or --map {:.80?}, found a history that is {} with the first and {} with "
-            "the second",
-            option, fmt::format("ignore={}", field.text()), word, reading_word(safety)));
-      history.warn(fmt::format("{:.80?} was not used; with {} the history is {}", field.text(),
-                               option, word));
-    }
-  }
-  return {};
+std::vector<Doubt> doubts_about_fields(const History& history, Safety safety,
+                                       const CheckAgain& check_again) {
+  std::vector<Doubt> doubts;
+  for (const Symbol field : history.header().reading->unused)
+    for (const Rereading& other : Suspect(history, field, safety == Safety::kInvalid).meanings())
+      doubts.push_back(
+          {fmt::format("--map {:.80?}{}", other.entry, other.order ? " --order time" : ""),
+           fmt::format("--map {:.80?}", fmt::format("ignore={}", field.text())),
+           std::bind_front(check_again, other)});
+  return doubts;
 }
 
 }  // namespace assay

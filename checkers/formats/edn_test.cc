@@ -6,6 +6,7 @@
 
 #include "checkers/formats/edn_op.h"
 #include "checkers/formats/edn_parser.h"
+#include "checkers/formats/reading_notes.h"
 #include "checkers/history/history_io.h"
 
 namespace assay {
@@ -380,8 +381,7 @@ TEST(IndependentKeys, AreTakenWhereTheyAreTaggedOrCannotBeAnythingElse) {
 TEST(IndependentKeys, OfAFileThatShowsNothingAreAQuestion) {
   const std::string text = op_with("invoke", "cas", "[1 2]") + op_with("ok", "cas", "[1 2]");
   EXPECT_EQ(keyed(text).keys, "=[1,2] ");
-  EXPECT_THAT(keyed(text).warnings,
-              ElementsAre(HasSubstr("--independent yes to read it as [key value]")));
+  EXPECT_EQ(parse_history(text)->header().reading->pairs, PairGuess::kWhole);
   EXPECT_EQ(keyed(text, true).keys, "1=2 ");
   EXPECT_EQ(keyed(text, false).keys, "=[1,2] ");
   EXPECT_EQ(keyed(op_with("invoke", "read", "[7 nil]"), false).keys, "=[7,null] ");

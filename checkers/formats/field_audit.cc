@@ -1,7 +1,6 @@
 #include "checkers/formats/field_audit.h"
 
 #include <algorithm>
-#include <span>
 
 #include "checkers/base/formatting.h"
 #include "checkers/formats/record_mapping.h"
@@ -20,24 +19,38 @@ constexpr std::string_view kFailureWords[] = {"err",  "exc",   "fail",  "abort",
                                               "code", "timed", "fault", "reason", "reject"};
 constexpr std::string_view kSuccessWords[] = {"swap", "succe", "appl", "commit", "ack", "done"};
 
-bool mentions(Symbol field, std::span<const std::string_view> words) {
-  const std::string name = plain_word(field.text());
-  return std::ranges::any_of(
-      words, [&](std::string_view word) { return name.find(word) != std::string::npos; });
-}
-
 bool needs_argument(Symbol f) {
   static const Symbol kPut("put"), kSet("set");
   return f == f::write || f == kPut || f == kSet || f == f::append || f == f::add;
 }
 
-std::string missing_value(const Op& op, Symbol found) {
-  return fmt::format(
-      R"(expected "value" in this {} of {}, found {})",
-      op.type == OpType::kInvoke ? "invocation" : "completion", Value(op.f).to_json(),
-      found.empty() ? "none; write null as \"value\":null"
-                    : fmt::format("{:?}; if it holds the value, give --map {:?}", found.text(),
-                                  fmt::format("value=value|{}", found.text())));
+// The last one, because recorders write who, what and when first, unless another's name tells.
+void find_value_field(const Value& fields, const std::string& prefix, ValueField& best) {
+  constexpr std::string_view kValueWords[] = {"val", "data"};
+  using enum ValueField::Sign;
+  if (!fields.is_object()) return;
+  for (const auto& [name, value] : fields.as_object()) {
+    const bool is_empty = value.is_null() || value == Value::object({});
+    const auto sign = is_empty ? kEmpty : mentions(name, kValueWords) ? kNamed : kFilled;
+    const std::string path = prefix + std::string(name.text());
+    if (sign >= best.sign && (prefix.empty() || sign == kNamed)) best = {path, sign};
+    find_value_field(value, path + ".", best);
+  }
+}
+
+std::string missing_value(const Op& op) {
+  return fmt::format(R"(expected "value" in this {} of {}, found none)",
+                     op.type == OpType::kInvoke ? "invocation" : "completion",
+                     Value(op.f).to_json());
+}
+
+std::string value_advice(const std::string& input, const std::string& output) {
+  if (input.empty() && output.empty()) return R"(; write null as "value":null)";
+  std::string entries = input == output ? "value=" + input
+                        : input.empty() ? "output=" + output
+                                        : "input=" + input;
+  if (input != output && !input.empty() && !output.empty()) entries += ",output=" + output;
+  return fmt::format("; if another field holds it, start from --map {:.200?}", entries);
 }
 
 }  // namespace
@@ -67,6 +80,10 @@ std::optional<std::string> FieldAudit::note(const Op& op, const LineSpelling& sp
         unused_.push_back(name);
     if (auto wrong = spelling.is_assumed_ok ? note_outcome(op) : std::nullopt) return wrong;
   }
+  if (op.f == f::txn && audits_values_ && op.value.is_array() &&
+      std::ranges::any_of(op.value.as_array(), &Value::is_object))
+    return fmt::format("expected steps such as [\"r\", key, value], found {:.100}; {}",
+                       op.value.to_json(), kStepAdvice);
   if (op.type == OpType::kOk && is_read_name(op.f))
     return note_value(op, spelling.has_value, place, reads_);
   if (op.type != OpType::kInvoke) return std::nullopt;
@@ -82,17 +99,19 @@ std::optional<std::string> FieldAudit::note_value(const Op& op, bool has_value, 
   values.any = values.any || has_value;
   if (!op.value.is_null()) return std::nullopt;
   if (has_value) return std::nullopt;
-  Symbol other;  // the last one, because recorders write who, what and when first
-  if (op.extra.is_object())
-    for (const auto& [name, value] : op.extra.as_object())
-      if (!value.is_null() || other.empty()) other = name;
-  if (spells_out_null_ && values.any && !other.empty()) return missing_value(op, other);
+  ValueField other;
+  find_value_field(op.extra, "", other);
+  const bool is_write = &values == &writes_, has_other = !other.path.empty();
+  if (spells_out_null_ && values.any && has_other)
+    return missing_value(op) +
+           (is_write ? value_advice(other.path, "") : value_advice("", other.path));
+  if (other.sign > values.other.sign) values.other = other;
   // Assay's own writer leaves null out, and numbers its lines.
   // Until something is written, a read without a value is what one would expect.
-  const bool is_odd = &values == &writes_ || writes_.any || !other.empty();
-  const bool is_like_ours = op.index >= 0 && (&values == &reads_ || other.empty());
+  const bool is_odd = is_write || writes_.any || has_other;
+  const bool is_like_ours = op.index >= 0 && (!is_write || !has_other);
   if (!values.first_without && !is_like_ours && is_odd)
-    values.first_without = Problem{place, missing_value(op, other)};
+    values.first_without = Problem{place, missing_value(op)};
   return std::nullopt;
 }
 
@@ -114,8 +133,11 @@ std::optional<std::string> FieldAudit::note_outcome(const Op& op) {
 }
 
 std::optional<FieldAudit::Problem> FieldAudit::finish() const {
-  if (!writes_.any && writes_.first_without) return writes_.first_without;
-  if (!reads_.any && reads_.first_without) return reads_.first_without;
+  const auto other = [](const Values& values) { return values.any ? "" : values.other.path; };
+  for (const Values* values : {&writes_, &reads_})
+    if (!values->any && values->first_without)
+      return Problem{values->first_without->place,
+                     values->first_without->message + value_advice(other(writes_), other(reads_))};
   if (has_only_nulls_ && writes_.any && reads_.first)
     return Problem{*writes_.first,
                    "expected a value in some operation, found only empty or null ones"};

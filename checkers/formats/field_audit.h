@@ -35,6 +35,13 @@ class KeyTypes {
   std::unordered_map<Symbol, bool> numeric_;
 };
 
+// Where a line without "value" may have it.
+struct ValueField {
+  enum class Sign : uint8_t { kNone, kEmpty, kFilled, kNamed };
+  std::string path;
+  Sign sign = Sign::kNone;
+};
+
 class FieldAudit {
  public:
   struct Problem {
@@ -53,6 +60,7 @@ class FieldAudit {
     bool any = false;  // some line has the field
     std::optional<Problem> first_without;
     std::optional<Place> first;
+    ValueField other;  // the likeliest in any line
   };
   std::optional<std::string> note_value(const Op& op, bool has_value, Place place, Values& values);
   std::optional<std::string> note_outcome(const Op& op);

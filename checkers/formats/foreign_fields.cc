@@ -10,7 +10,6 @@
 #include "checkers/formats/elle_forms.h"
 #include "checkers/formats/history_io_fields.h"
 #include "checkers/formats/independent_keys.h"
-#include "checkers/formats/record_conditions.h"
 #include "checkers/formats/time_units.h"
 #include "checkers/formats/timestamp.h"
 #include "checkers/history/time_order.h"
@@ -89,15 +88,11 @@ bool is_known_field(std::string_view name) {
 
 ForeignFields::ForeignFields(const ReadOptions& options)
     : options_(options),
-      owned_record_(std::make_unique<RecordFields>(*RecordMapping::parse(options.mapping),
-                                                   options.read_for)) {}
+      record_(*RecordMapping::parse(options.mapping), options.read_for),
+      step_fields_(record_.mapping(), options) {}
 
-ForeignFields::~ForeignFields() = default;
-
-bool ForeignFields::has_nested_fields() const { return record_.has_nested_fields(); }
-
-Symbol ForeignFields::renamed(Symbol f) const {
-  for (const auto& [from, to] : options_.renames)
+Symbol renamed_by(const ReadOptions& options, Symbol f) {
+  for (const auto& [from, to] : options.renames)
     if (plain_word(std::string_view(from)) == plain_word(f.text())) return Symbol(to);
   return f;
 }
@@ -118,6 +113,7 @@ std::optional<JsonError> ForeignFields::read_members(const Value::Object& member
                                                      std::vector<ForeignLine>& lines) {
   using enum FieldRole;
   record_.sort(members);
+  if (auto wrong = convert_steps()) return wrong;
   const bool has_type = record_.find(kType) != nullptr;
   // A line of our own may have a field "start".
   const bool is_line =
@@ -134,8 +130,9 @@ std::optional<JsonError> ForeignFields::read_members(const Value::Object& member
   if (member_named(line, "type") == nullptr && member_named(line, "process") == nullptr)
     return JsonError{1, R"("process" and "type", or "call" and "return")",
                      field_names(members) + record_.advice()};
-  if (Value* f = member_named(line, "f"); f != nullptr && renamed(key_named(*f)) != key_named(*f))
-    *f = renamed(key_named(*f));
+  if (Value* f = member_named(line, "f");
+      f != nullptr && renamed_by(options_, key_named(*f)) != key_named(*f))
+    *f = renamed_by(options_, key_named(*f));
   std::optional<JsonError> wrong = read_line(std::move(line), columns, lines.emplace_back());
   if (!wrong) return wrong;
   // Any entry makes the other usual names count for single events too.
@@ -147,6 +144,18 @@ std::optional<JsonError> ForeignFields::read_members(const Value::Object& member
   if (!record_.rest().empty() && !record_.has_side_fields())
     wrong->found += record_.advice("ROLE=FIELD");
   return wrong;
+}
+
+std::optional<JsonError> ForeignFields::convert_steps() {
+  if (!record_.mapping().gives(FieldRole::kStep)) return std::nullopt;
+  Value* steps = converted_steps_.data();
+  for (const FieldRole role : {FieldRole::kValue, FieldRole::kInput, FieldRole::kOutput}) {
+    if (record_.find(role) == nullptr) continue;
+    *steps = record_[role];
+    if (auto wrong = step_fields_.convert(*steps)) return wrong;
+    record_.replace(role, *steps++);
+  }
+  return std::nullopt;
 }
 
 std::optional<JsonError> ForeignFields::read_whole(const JsonColumns& columns,
@@ -305,6 +314,7 @@ std::optional<JsonError> ForeignFields::take_call(Call& call) {
   static const Value kNameless("call"), kCas(f::cas);
   // Without a process of its own, an operation is in no other one's session.
   call.process = record_.find(kProcess) != nullptr ? record_[kProcess] : Value(calls_);
+  lacks_process_ |= record_.find(kProcess) == nullptr;
   ++calls_;
   if (record_[kName].is_object() && !is_for_program())
     return JsonError{
@@ -332,7 +342,7 @@ std::optional<JsonError> ForeignFields::take_call(Call& call) {
 ForeignFields::Name ForeignFields::name_of(const Value& f) {
   for (const auto& [spelled, name] : names_)
     if (spelled == f && spelled.is_int() == f.is_int()) return name;
-  const Symbol other = renamed(key_named(f));
+  const Symbol other = renamed_by(options_, key_named(f));
   Name name{other != key_named(f) || is_for_program() ? Value(other) : f};
   if (!is_for_program()) name.f = in_plain_words(name.f);
   if (name.f.is_string()) name.f = operation_name(name.f.as_symbol());
@@ -374,6 +384,7 @@ std::optional<JsonError> ForeignFields::take_outcome(const Call& call, bool has_
   }
   if (type && type != OpType::kInvoke) {
     answer.type = *type;
+    if (call.name.f.is_string()) omitted_flags_.note(record_, call.name.f.as_symbol(), *type);
     keeps_a_read_ |= call.name.has_result && type == OpType::kOk;
     return std::nullopt;
   }
@@ -552,7 +563,7 @@ bool ForeignFields::respell(Op& op) {
     }
     if (op.type != OpType::kInvoke && has_call && has_return) return false;
   }
-  op.f = operation_name(renamed(op.f));
+  op.f = operation_name(renamed_by(options_, op.f));
   if (!op.process.is_client()) return true;
   if (process_numbers_.empty()) {
     largest_plain_process_ = std::max(largest_plain_process_, op.process.id);
@@ -615,6 +626,7 @@ std::string ForeignFields::process_legend() const {
 void ForeignFields::describe(ReadingNotes& notes) const {
   record_.describe(notes);
   notes.assumes_outcomes = assumes_outcomes_;
+  notes.splits_sessions = lacks_process_ || omits_process_;
   for (const auto& [name, number] : process_numbers_) notes.process_names.emplace(number, name);
 }
 

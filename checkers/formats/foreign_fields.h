@@ -8,7 +8,7 @@
 //     those of single events if the user gave one.
 #pragma once
 
-#include <memory>
+#include <array>
 #include <optional>
 #include <string>
 #include <unordered_map>
@@ -17,13 +17,12 @@
 
 #include "checkers/base/json_parser.h"
 #include "checkers/formats/field_audit.h"
+#include "checkers/formats/record_conditions.h"
+#include "checkers/formats/step_fields.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/op.h"
 
 namespace assay {
-
-class RecordFields;  // record_fields.h
-struct MappingRule;
 
 struct ForeignLine {
   Op op;
@@ -33,12 +32,12 @@ struct ForeignLine {
 // Without a mapping of the user's: whether a field has a meaning.
 bool is_known_field(std::string_view name);
 bool is_known_operation(Symbol name);
+Symbol renamed_by(const ReadOptions& options, Symbol f);
 
 class ForeignFields {
  public:
   // `options` must outlive it, and their mapping must parse.
   explicit ForeignFields(const ReadOptions& options);
-  ~ForeignFields();
 
   // Appends one line, or two for a whole operation.
   std::optional<JsonError> read(const Value& record, const JsonColumns& columns,
@@ -48,10 +47,8 @@ class ForeignFields {
   // For a line that is already an Op. False if it must go through read() instead.
   bool respell(Op& op);
 
-  Symbol renamed(Symbol f) const;  // by the options
-
   const RecordFields& fields() const { return record_; }
-  bool has_nested_fields() const;
+  const OmittedFlags& omitted_flags() const { return omitted_flags_; }
   bool has_timestamps() const { return has_timestamps_; }
   bool has_return_field() const { return has_return_field_; }  // in some whole operation
   // A condition that discarded a read, if no read is left.
@@ -81,6 +78,7 @@ class ForeignFields {
   bool is_for_program() const { return options_.read_for != ReadFor::kBuiltInModel; }
   std::optional<JsonError> read_members(const Value::Object& members, const JsonColumns& columns,
                                         std::vector<ForeignLine>& lines);
+  std::optional<JsonError> convert_steps();
   std::optional<JsonError> read_whole(const JsonColumns& columns, std::vector<ForeignLine>& lines);
   std::optional<JsonError> read_event(const JsonColumns& columns, ForeignLine& line);
   std::optional<JsonError> take_times(Value& called, Value& returned);
@@ -101,8 +99,10 @@ class ForeignFields {
   int64_t process_number(int64_t wanted, Symbol name);
 
   const ReadOptions& options_;
-  const std::unique_ptr<RecordFields> owned_record_;
-  RecordFields& record_ = *owned_record_;
+  RecordFields record_;
+  StepFields step_fields_;
+  OmittedFlags omitted_flags_;
+  std::array<Value, 3> converted_steps_;
   std::vector<std::pair<Symbol, Symbol>> operation_names_;
   std::vector<std::pair<Value, Name>> names_;
   std::unordered_map<std::string, Call>
@@ -118,7 +118,7 @@ class ForeignFields {
   bool keeps_a_read_ = false, has_invocations_ = false;
   bool has_timestamps_ = false;
   bool has_return_field_ = false;
-  bool assumes_outcomes_ = false;
+  bool assumes_outcomes_ = false, lacks_process_ = false;
   bool omits_f_ = false, omits_process_ = false;
 };
 

@@ -149,8 +149,8 @@ TEST(ForeignFields, WhatIsAmbiguousIsRefusedWithItsCause) {
   const std::string invoke = R"({"process":0,"type":"invoke","f":"read"})"
                              "\n";
   const std::pair<std::string, std::string> cases[] = {
-      {invoke + R"({"process":0,"type":"ok","f":"read","result":1})", R"(found "result")"},
-      {invoke + R"({"process":0,"type":"ok","f":"read","got":1})", R"(found "got")"},
+      {invoke + R"({"process":0,"type":"ok","f":"read","result":1})", R"("output=result")"},
+      {invoke + R"({"process":0,"type":"ok","f":"read","got":1})", R"("output=got")"},
       {R"({"process":1,"type":"invoke","f":"write","value":1})"
        "\n" +
            invoke + R"({"process":0,"type":"ok","f":"read"})",

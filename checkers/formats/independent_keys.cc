@@ -43,24 +43,17 @@ std::optional<bool> IndependentKeys::told_by(const Op& op) {
   const std::optional<bool> told = tells(op);
   if (!has_add_ || op.f != f::read || told == false) return told;
   if (op.type != OpType::kOk || op.value.is_null()) return std::nullopt;
-  if (is_tuple(op.value)) return true;
-  collector_.warn("the adds look like [key element], but the result of the first read is not "
-                  "[key elements]: each pair is read as one element");
-  return false;
+  return is_tuple(op.value);
 }
 
 Result<void> IndependentKeys::add(Op op, Place place) {
   if (decided_) return pass(std::move(op), place);
   const std::optional<bool> told = told_by(op);
-  if (told == true && !guesses_)
-    return collector_.error(place, fmt::format("expected --independent yes or no for a model program, found "
-                                               "the value {:.60}, which may be Jepsen's [key value]",
-                                               op.value.to_json()));
-  if (told == true && announces_)
-    collector_.warn(
-        fmt::format("values such as {:.60} were read as Jepsen's [key value]; with --independent "
-                    "no the model gets them whole",
-                    op.value.to_json()));
+  if (told == true && announces_) {
+    guess_ = PairGuess::kSplit;
+    collector_.warn(fmt::format("values such as {:.60} were read as Jepsen's [key value]",
+                                op.value.to_json()));
+  }
   waiting_bytes_ += sizeof(Waiting) + op.value.heap_bytes() + op.extra.heap_bytes();
   waiting_.push_back({std::move(op), place});
   if (told) {
@@ -82,13 +75,8 @@ Result<void> IndependentKeys::decide(bool keyed) {
 
 Result<void> IndependentKeys::finish() {
   if (decided_) return {};
-  for (const Waiting& each : waiting_) {
-    if (!each.op.process.is_client()) continue;
-    collector_.warn(
-        "every value is a pair [a b] and is read as one value; use --independent yes to read it as"
-        " [key value]");
-    break;
-  }
+  if (std::ranges::any_of(waiting_, [](const Waiting& each) { return each.op.process.is_client(); }))
+    guess_ = PairGuess::kWhole;
   return decide(false);
 }
 

@@ -7,7 +7,7 @@
 //     [k [[…]…]].
 //   - It tells against them where its value is anything but such a pair, or it has a :key.
 //   - A write of [k v] or a cas of [a b] tells nothing and waits for the next that does. Where none
-//     comes the values stay as they are, with a warning.
+//     comes the values stay as they are.
 //   - After an add, a read of [k nil] waits for its result, which may be the set itself.
 // Once they are keys every client operation must have one; a completion may be nil. Private to the
 // readers of histories.
@@ -18,6 +18,7 @@
 
 #include "checkers/formats/field_audit.h"
 #include "checkers/formats/history_collector.h"
+#include "checkers/formats/reading_notes.h"
 
 namespace assay {
 
@@ -35,10 +36,10 @@ class IndependentKeys {
   // True once add() passes every operation on unchanged.
   bool is_transparent() const { return decided_ && !*decided_; }
   void set_asked(bool keyed) { decided_ = decided_.value_or(keyed); }  // before the first add()
-  void refuse_to_guess() { guesses_ = false; }  // what would tell for keys is then an error
   void announce_guess() { announces_ = true; }  // with a warning
   // At the end of the file.
   Result<void> finish();
+  PairGuess guess() const { return guess_; }
 
  private:
   std::optional<bool> told_by(const Op& op);
@@ -49,7 +50,8 @@ class IndependentKeys {
   HistoryCollector& collector_;
   std::optional<bool> decided_;
   bool was_asked_;
-  bool guesses_ = true, announces_ = false;
+  bool announces_ = false;
+  PairGuess guess_ = PairGuess::kNone;
   bool has_add_ = false;
   KeyTypes key_types_;
   size_t decided_at_ = 0;  // line

@@ -196,7 +196,7 @@ Result<void> Intake::add(Op& op, const LineSpelling& spelling, Place place) {
       if (auto added = hold_or_pass(invocation, spelling, place); !added) return added;
     }
   }
-  if (trusted_) op.f = fields_.renamed(op.f);
+  if (trusted_) op.f = renamed_by(options_, op.f);
   return hold_or_pass(op, spelling, place);
 }
 
@@ -281,9 +281,7 @@ Result<void> Intake::check_mapping(Place end) {
           fmt::format("expected the field of --map {:?} in some record, found none", rule.text));
     collector_.warn(fmt::format("no record has the field of --map {:?}", rule.text));
   }
-  for (const MappingRule& rule : fields_.fields().unmet_rules())
-    collector_.warn(
-        fmt::format("no record has false for --map {:?}; a missing field is null", rule.text));
+  if (const auto doubt = fields_.omitted_flags().doubt()) return collector_.error(end, *doubt);
   if (const MappingRule* rule = fields_.rule_against_all_reads())
     return collector_.error(end,
                             fmt::format("expected a read to check, found that --map {:.80?} leaves "
@@ -315,12 +313,13 @@ Result<History> Intake::finish(const Result<void>& read, Place end, const char* 
   const bool sorts = shape_ == Shape::kOperations || options_.order == EventOrder::kTime;
   if (origin_ == HistoryOrigin::kJepsen && !trusted_ && shape_ != Shape::kOperations)
     apply_jepsen_conventions(*history);
-  if (fields_.has_nested_fields() && is_porcupine_kv(*history)) assume_empty_strings(*history);
+  if (fields_.fields().has_nested_fields() && is_porcupine_kv(*history))
+    assume_empty_strings(*history);
   elle_.describe(history->mutable_header());
   describe_ending(history->mutable_header());
   history->mutable_header() = marked(history->header());
   if (!trusted_) {
-    ReadingNotes notes{.unused = audit_.unused()};
+    ReadingNotes notes{.unused = audit_.unused(), .pairs = keys_.guess()};
     fields_.describe(notes);
     history->mutable_header().reading = std::make_shared<ReadingNotes>(std::move(notes));
   }
@@ -329,7 +328,11 @@ Result<History> Intake::finish(const Result<void>& read, Place end, const char* 
   if (time_unit_ns_ > 1 || fields_.has_timestamps() ||
       (is_for_program() && shape_ == Shape::kOperations))
     history = starting_at_zero(*history);
-  if (sorts) return sorted_by_time(std::move(*history));
+  if (!sorts) return history;
+  const size_t warnings = history->warnings().size();  // sorting warns only of overlaps
+  history = sorted_by_time(std::move(*history));
+  if (history && !trusted_ && history->warnings().size() > warnings)
+    history->header().reading->splits_sessions = true;
   return history;
 }
 

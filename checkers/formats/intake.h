@@ -16,8 +16,6 @@
 
 namespace assay {
 
-class RecordMapping;  // record_mapping.h
-
 // What the fast scanner has made of a record's text.
 struct ScannedRecord {
   enum class Form : uint8_t { kNone, kLine, kMembers };

@@ -10,10 +10,18 @@
 
 namespace assay {
 
+// What became of values that may be Jepsen's [key value]. Only for a model program is splitting
+// them a guess.
+enum class PairGuess : uint8_t { kNone, kSplit, kWhole };
+
 struct ReadingNotes {
   std::vector<std::string> mapping;  // "process=client", of the fields that have other names
   std::vector<Symbol> unused;        // fields; an operation's extra has those that may matter
   bool assumes_outcomes = false;     // a record without one was taken as ok
+  bool splits_sessions = false;      // some operation was given a process of its own
+  PairGuess pairs = PairGuess::kNone;
+  // Unused fields whose names suggest a role that "value" has taken, each after that role.
+  std::vector<std::pair<std::string_view, Symbol>> passed_over;
   std::unordered_map<int64_t, Symbol> process_names;  // the file's, by the number that each got
   std::optional<std::string> text;                    // of a short pipe, which cannot be read again
 };

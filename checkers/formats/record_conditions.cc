@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "checkers/base/formatting.h"
+
 namespace assay {
 
 std::optional<OpType> outcome_named(const Value& word) {
@@ -69,6 +71,30 @@ const TestedField* RecordConditions::unnamed_word(bool can_find_nothing) const {
       return &one;
   }
   return nullptr;
+}
+
+void OmittedFlags::note(const RecordFields& record, Symbol operation, OpType outcome) {
+  for (const auto& [rule, value, path] : record.tested()) {
+    if ((rule->role != FieldRole::kFail && rule->role != FieldRole::kInfo) ||
+        std::ranges::count(rule->words, "false") == 0 || !rule->applies_to(operation))
+      continue;
+    Seen& seen = seen_[{rule, operation.text()}];
+    seen.is_true |= value != nullptr && *value == Value(true);
+    seen.is_false |= value != nullptr && *value == Value(false);
+    seen.is_missing |=
+        value == nullptr && outcome == OpType::kOk &&
+        RecordConditions(record, Value(operation)).holding(FieldRole::kOk) == nullptr;
+  }
+}
+
+std::optional<std::string> OmittedFlags::doubt() const {
+  for (const auto& [where, seen] : seen_)
+    if (const auto& [rule, operation] = where; seen.is_true && seen.is_missing && !seen.is_false)
+      return fmt::format(
+          "expected false for --map {0:.80?} in some {1}, found only true or nothing; say what "
+          "nothing means, with --map \"{2}@{1}={3}:null\" or --map \"ok@{1}={3}:true|null\"",
+          rule->text, operation, to_string(rule->role), rule->paths.front());
+  return std::nullopt;
 }
 
 }  // namespace assay

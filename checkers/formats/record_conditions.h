@@ -2,6 +2,7 @@
 // readers of histories.
 #pragma once
 
+#include <map>
 #include <optional>
 
 #include "checkers/formats/record_fields.h"
@@ -29,6 +30,21 @@ class RecordConditions {
 
   const RecordFields& record_;
   const Value& operation_;
+};
+
+// Go's omitempty leaves out a flag that is false, but a condition takes a missing field for null.
+class OmittedFlags {
+ public:
+  void note(const RecordFields& record, Symbol operation, OpType outcome);
+  // A message if some operation has a flag that decides an outcome only as true, and succeeded
+  // without it.
+  std::optional<std::string> doubt() const;
+
+ private:
+  struct Seen {
+    bool is_true = false, is_false = false, is_missing = false;
+  };
+  std::map<std::pair<const MappingRule*, std::string_view>, Seen> seen_;  // also by operation
 };
 
 // The words for an outcome that need no mapping. "error" and false do not say whether the operation

@@ -126,7 +126,6 @@ void RecordFields::take(Field& parent, Field& one, const Value& value, Depth dep
         !value.is_null() && (tested.value == nullptr ||
                              (!tested.holds() && (tested.rule->holds(value) || is_set(value)))))
       tested = {tested.rule, &value, one.path};
-    one.was_false |= value == Value(false);
   }
   if (one.container != FieldRole::kNone && !value.is_scalar()) {
     Found& container = one.container == FieldRole::kInput ? input_ : output_;
@@ -279,6 +278,7 @@ std::string RecordFields::advice(std::string_view missing) const {
                                                           : suggestion(FieldRole::kReturn));
   }
   if (!missing.empty()) entries.emplace_back(missing);
+  if (entries.empty()) return "";
   const std::string text = fmt::format("{:.300}", fmt::to_string(fmt::join(entries, ",")));
   for (const auto& one : fields_)
     if (one->last_record == records_ && one->role == FieldRole::kNone && one->inside.empty() &&
@@ -305,20 +305,10 @@ void RecordFields::describe(ReadingNotes& notes) const {
       notes.unused.emplace_back(one->path);
 }
 
-std::vector<MappingRule> RecordFields::unmet_rules() const {
-  std::vector<MappingRule> unmet;
-  for (const auto& one : fields_)
-    for (const size_t index : one->conditions)
-      if (const MappingRule& rule = mapping_.rules()[index];
-          !one->was_false && rule.holds(false) && !rule.holds({}))
-        unmet.push_back(rule);
-  return unmet;
-}
-
 // "a|b.c" means a.c or b.c, but whoever has a value in a itself has meant that.
 std::optional<std::string> RecordFields::misread_alternative() const {
   for (const MappingRule& rule : mapping_.rules()) {
-    if (!rule.is_given || rule.text.find('|') == std::string::npos) continue;
+    if (!rule.is_given || rule.paths.size() < 2) continue;
     const std::string written = plain_word(rule.text.substr(rule.text.find('=') + 1));
     const std::string pieces = "|" + written.substr(0, written.find(':', 1)) + "|";
     for (const auto& one : fields_)
@@ -335,7 +325,7 @@ std::optional<std::string> RecordFields::misread_alternative() const {
 std::vector<MappingRule> RecordFields::unmatched_rules() const {
   std::vector<MappingRule> unmatched;
   for (const MappingRule& rule : mapping_.rules())
-    if (rule.is_given && rule.role != FieldRole::kRecords &&
+    if (rule.is_given && rule.role != FieldRole::kRecords && rule.role != FieldRole::kStep &&
         std::ranges::none_of(fields_, [&](const auto& one) { return rule.matches(one->path); }))
       unmatched.push_back(rule);
   return unmatched;

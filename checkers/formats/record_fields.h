@@ -34,6 +34,9 @@ class RecordFields {
   // What follows is about this record, which must outlive the questions.
   void sort(const Value::Object& members);
   const Value* find(FieldRole role) const { return found_[static_cast<size_t>(role)].value; }
+  void replace(FieldRole role, const Value& value) {  // which must outlive the questions too
+    found_[static_cast<size_t>(role)].value = &value;
+  }
   const Value& operator[](FieldRole role) const;       // null if it is missing
   std::string_view path_of(FieldRole role) const;      // empty if it is missing
   std::optional<Nanos> unit_of(FieldRole time) const;  // by the mapping, or the field's name
@@ -54,8 +57,6 @@ class RecordFields {
   void describe(ReadingNotes& notes) const;
   std::optional<std::string> misread_alternative() const;  // as a message
   std::vector<MappingRule> unmatched_rules() const;        // whose field no record had
-  std::vector<MappingRule> unmet_rules()
-      const;  // outcomes for false, whose field was only ever true
 
  private:
   // A path at which some record had a value.
@@ -69,7 +70,7 @@ class RecordFields {
     std::vector<size_t> conditions;          // rules that look at it
     FieldRole container = FieldRole::kNone;  // kInput or kOutput, if it has such a name
     bool is_entered = false;                 // by the user's mapping
-    bool was_false = false, is_side_field = false, is_extra = false, is_used = false;
+    bool is_side_field = false, is_extra = false, is_used = false;
     Value own_name;  // where that is the operation's, as in {"Put":{...}}
     Value sample;    // not null, if any was
     size_t last_record = 0;

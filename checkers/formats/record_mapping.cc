@@ -11,9 +11,10 @@ namespace assay {
 namespace {
 
 constexpr std::array<std::string_view, kFieldRoles> kRoleNames = {
-    "process", "f",      "key",      "value", "input",  "output",  "old",
-    "call",    "return", "duration", "time",  "type",   "error",   "id",
-    "invoke",  "ok",     "fail",     "info",  "absent", "records", "ignore"};
+    "process", "f",        "key",    "value",   "input",  "output",   "old",    "call",
+    "return",  "duration", "time",   "type",    "error",  "id",       "invoke", "ok",
+    "fail",    "info",     "absent", "records", "ignore", "step.ROLE"};
+constexpr std::string_view kStepPrefix = "step.";
 
 // These match without "_", "-" and spaces; calls and returns also with the endings of times.
 constexpr std::string_view kBuiltInMapping = R"(
@@ -101,6 +102,14 @@ Result<MappingRule> rule_of(std::string_view entry) {
   const size_t sign = entry.find('=');
   if (sign == std::string_view::npos) return wrong("ROLE=FIELD, such as key=partition");
   const std::string_view head = trimmed(entry.substr(0, sign));
+  if (head.starts_with(kStepPrefix)) {
+    constexpr std::string_view kStepRoles[] = {"f", "key", "value", "ignore"};
+    if (std::ranges::count(kStepRoles, head.substr(kStepPrefix.size())) == 0)
+      return wrong(fmt::format("one of {} after \"step.\"", fmt::join(kStepRoles, ", ")));
+    const Result<MappingRule> inner = rule_of(entry.substr(kStepPrefix.size()));
+    if (!inner) return inner.error();
+    return MappingRule{.role = FieldRole::kStep, .text = std::string(kStepPrefix) + inner->text};
+  }
   const size_t limit = head.find('@');
   const auto* name = std::ranges::find(kRoleNames, trimmed(head.substr(0, limit)));
   if (name == kRoleNames.end())
@@ -165,6 +174,12 @@ Value in_plain_words(const Value& value) {
   return value.is_string() ? Value(plain_word(value.as_text())) : value;
 }
 
+bool mentions(Symbol field, std::span<const std::string_view> words) {
+  const std::string name = plain_word(field.text());
+  return std::ranges::any_of(
+      words, [&](std::string_view word) { return name.find(word) != std::string::npos; });
+}
+
 bool is_set(const Value& value) {
   if (value.is_string()) return !value.as_symbol().empty();
   return !value.is_null() && value != Value(false) && value != Value(0);
@@ -225,6 +240,13 @@ Result<RecordMapping> RecordMapping::parse(std::string_view text, const std::str
 const RecordMapping& RecordMapping::built_in() {
   static const RecordMapping mapping = *parse("");
   return mapping;
+}
+
+RecordMapping RecordMapping::of_steps() const {
+  std::string entries;
+  for (const MappingRule& rule : rules_)
+    if (rule.role == FieldRole::kStep) entries += rule.text.substr(kStepPrefix.size()) + ",";
+  return *parse(entries);
 }
 
 const MappingRule* RecordMapping::rule_for(std::string_view path) const {

@@ -3,11 +3,12 @@
 //
 // A mapping is a list of entries, separated by commas or line breaks: ROLE=FIELD, TIME=FIELD:UNIT
 // or CONDITION@OPERATION=FIELD:WORD. Dots lead into objects and lists, "*" stands for any name, and
-// "|" separates alternatives.
+// "|" separates alternatives. After "step.", an entry is about the steps of a transaction.
 #pragma once
 
 #include <bitset>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -42,6 +43,7 @@ enum class FieldRole : uint8_t {
   // Of the file.
   kRecords,
   kIgnore,
+  kStep,  // an entry of the mapping of steps
   kNone
 };
 inline constexpr size_t kFieldRoles = static_cast<size_t>(FieldRole::kNone);
@@ -76,6 +78,7 @@ class RecordMapping {
   static const RecordMapping& built_in();
 
   const std::vector<MappingRule>& rules() const { return rules_; }  // the user's first
+  RecordMapping of_steps() const;
   bool is_given() const { return given_.any(); }
   bool gives(FieldRole role) const { return given_[static_cast<size_t>(role)]; }
   const MappingRule* rule_for(std::string_view path) const;  // the first that is no condition
@@ -87,9 +90,13 @@ class RecordMapping {
   std::bitset<kFieldRoles> given_;
 };
 
+inline constexpr std::string_view kStepAdvice =
+    "name its fields as in --map step.f=FIELD,step.key=FIELD,step.value=FIELD";
+
 // In lower case, and without the colon of a keyword.
 std::string plain_word(std::string_view text);
 Value in_plain_words(const Value& value);
+bool mentions(Symbol field, std::span<const std::string_view> words);  // one of them, in its name
 // Not null, false, 0 or "", which Go writes for a field that is not in use.
 bool is_set(const Value& value);
 

@@ -60,11 +60,49 @@ TEST(Mapping, AnOutcomeIsNotTakenFromAMissingFlag) {
   for (const char* mapping : {"fail=swapped:false", "output=swapped"})
     EXPECT_EQ(mapped(mapping, text),
               "0 invoke put  1; 0 ok put  1; 1 invoke cas  [2,3]; 1 fail cas  [2,3]");
-  const Result<History> omitted =
-      parse_history("f,value,call,return,good\nput,1,1,2,true\nput,2,3,4,\n", "h",
-                    {.mapping = "info=good:false"});
-  ASSERT_TRUE(omitted) << omitted.error().message;
-  EXPECT_THAT(omitted->warnings(), ElementsAre(HasSubstr("a missing field is null")));
+}
+
+TEST(Mapping, AFlagThatIsOnlyEverTrueNeedsAMeaningForItsAbsence) {
+  const std::string head = "f,value,call,return,good\nput,1,1,2,true\n";
+  const std::string text = head + "put,2,3,4,\n";
+  EXPECT_THAT(mapped("info=good:false", text),
+              AllOf(HasSubstr("info@put=good:null"), HasSubstr("ok@put=good:true|null")));
+  EXPECT_THAT(mapped("info=good:false,info@put=good:null", text), EndsWith("1 info put  2"));
+  EXPECT_THAT(mapped("info=good:false,ok@put=good:true|null", text), EndsWith("1 ok put  2"));
+  EXPECT_THAT(mapped("info=good:false", head + "get,1,3,4,\n"), EndsWith("1 ok get  1"));
+}
+
+TEST(Mapping, TheAdviceForAMissingValueReadsTheFile) {
+  const std::string text =
+      R"({"op":"put","args":{"value":1},"call":1,"return":2,"response":{},"note":"x"}
+         {"op":"get","args":{},"call":3,"return":4,"response":{}}
+         {"op":"get","args":{},"call":5,"return":6,"response":{"value":1,"term":7}})";
+  const std::string mapping = "input=args.value,output=response.value";
+  EXPECT_THAT(mapped("", text), EndsWith("--map \"" + mapping + "\""));
+  EXPECT_THAT(mapped(mapping, text), AllOf(HasSubstr("0 ok put  1"), EndsWith("2 ok get  1")));
+}
+
+TEST(Mapping, AnEmptyCellGetsNoAdviceAboutFields) {
+  EXPECT_THAT(mapped("", "f,value,call,return\n,1,1,2\n"), EndsWith(R"(as "f", found none)"));
+}
+
+TEST(Mapping, StepsMayBeObjects) {
+  const auto txn = [](const std::string& steps) {
+    return R"({"f":"txn","call":1,"return":2,"value":)" + steps + "}";
+  };
+  const std::string plain = mapped("", txn(R"([["w",1,5],["r",2,null]])"));
+  const std::string objects = txn(R"([{"do":"PUT","on":1,"is":5},{"do":"r","on":2}])");
+  EXPECT_THAT(mapped("", objects), HasSubstr("--map step.f=FIELD,step.key=FIELD"));
+  EXPECT_EQ(mapped("step.f=do,step.key=on,step.value=is", objects), plain);
+  EXPECT_EQ(mapped("step.f=*,step.key=*.k,step.value=*.v",
+                   txn(R"([{"W":{"k":1,"v":5}},{"R":{"k":2,"v":null}}])")),
+            plain);
+  for (const char* mapping : {"step.f=do,step.key=on", "step.f=do,step.value=is,step.ignore=on",
+                              "step.f=is,step.key=on,step.value=do"})
+    EXPECT_THAT(mapped(mapping, objects), HasSubstr("h:1:1: expected a step")) << mapping;
+  EXPECT_THAT(mapped("step.f=op", txn(R"([{"op":"w","key":1,"value":5,"ok":false}])")),
+              HasSubstr("step.ignore=FIELD"));
+  EXPECT_THAT(mapped("step.call=at", objects), HasSubstr("one of f, key, value, ignore"));
 }
 
 TEST(Mapping, AConditionCanBeLimitedAndMayNotDiscardEveryRead) {

@@ -5,6 +5,7 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/formats/reading_notes.h"
+#include "checkers/history/changed_lines.h"
 
 namespace assay {
 namespace {
@@ -31,15 +32,14 @@ class OtherField {
   }
 
   // Nothing unless it replaces "value".
-  Symbol choose(History& history, std::string_view what, bool (*has_value)(const Operation&)) {
+  Symbol choose(History& history, std::string_view role, bool (*has_value)(const Operation&)) {
     if (field_.empty()) return {};
     for (size_t id = 0; id < history.size(); ++id) {
       if (!has_value(history[id])) continue;
-      history.warn(fmt::format(R"(the model gets {} from "value", and does not see {:?})", what,
-                               field_.text()));
+      history.header().reading->passed_over.emplace_back(role, field_);
       return {};
     }
-    history.warn(fmt::format("the model gets {} from {:?}", what, field_.text()));
+    history.warn(fmt::format("the model gets each {} from {:?}", role, field_.text()));
     std::erase(history.header().reading->unused, field_);
     return field_;
   }
@@ -58,26 +58,15 @@ Result<History> with_values_from_other_fields(History history) {
     if (history[id].type() == OpType::kOk) results.note(history[id].return_extra());
   }
   const Symbol argument = arguments.choose(
-      history, "arguments", [](const Operation& op) { return !op.argument().is_null(); });
-  const Symbol result = results.choose(history, "results", [](const Operation& op) {
+      history, "input", [](const Operation& op) { return !op.argument().is_null(); });
+  const Symbol result = results.choose(history, "output", [](const Operation& op) {
     return op.type() == OpType::kOk && !op.result().is_null() && op.result() != op.argument();
   });
   if (argument.empty() && result.empty()) return history;
-
-  HistoryBuilder builder;
-  builder.set_header(history.header());
-  builder.set_source(history.source());
-  builder.allow_decreasing_times();
-  for (const std::string& warning : history.warnings()) builder.warn(warning);
-  Position position = 0;
-  Result<void> added;
-  history.for_each_line([&](Op line) {
+  return with_changed_lines(history, [&](Op& line) {
     const Symbol field = line.type == OpType::kInvoke ? argument : result;
     if (line.process.is_client() && !field.empty()) line.value = line.extra[field.text()];
-    if (added) added = builder.add(line, history.place_of(position++));
   });
-  if (!added) return added.error();
-  return builder.build();
 }
 
 }  // namespace assay

@@ -7,7 +7,7 @@
 namespace assay {
 
 // A field such as "input" or "result" replaces "value" if that says nothing throughout the file.
-// Otherwise the history gets a warning.
+// Otherwise the history's reading notes say that it was passed over.
 Result<History> with_values_from_other_fields(History history);
 
 }  // namespace assay

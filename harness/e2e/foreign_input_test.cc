@@ -48,7 +48,7 @@ TEST(ForeignInput, EachKindOfFileGetsItsResult) {
       {"txt-damaged-line.txt", 1, "Stale read"},
       {"empty-value-column.csv", 254, "only empty or null"},
       {"record-result-built-in.csv", 1, "41"},
-      {"value-field-missing.jsonl", 254, R"(found "val")"},
+      {"value-field-missing.jsonl", 254, R"(--map "value=val")"},
       {"unsorted-false-valid.jsonl", 2, "--order time"},
       {"unsorted-false-valid.jsonl", 1, "Stale read", {"--order", "time"}},
       {"unsorted-false-valid.jsonl", 0, "time decreases", {"--order", "lines"}},

@@ -188,21 +188,34 @@ TEST_F(ModelInputs, AKeyOfAnyNameIsNoticedButAClientsNameIsNone) {
   for (const int read : {1, 2}) {
     EXPECT_THAT(expect_exit(254, model, history("Account", 0, read)),
                 testing::HasSubstr("--key-field Account"));
+    EXPECT_THAT(expect_exit(254, model, history("Account", 1, read)),
+                testing::HasSubstr("--key-field Account"));
     EXPECT_THAT(expect_exit(2 - read, model, history("Node", 1, read)),
-                testing::HasSubstr("the model ignores Node"));
+                testing::Not(testing::HasSubstr("--key-field")));
   }
 }
 
-TEST_F(ModelInputs, AnotherReadingThatNeverAnswersLeavesTheVerdict) {
-  // Only with a state for each Node does the read find none.
+TEST_F(ModelInputs, AnotherReadingThatNeverAnswersLeavesNoVerdict) {
+  // Only with a state for each Key does the read find none.
   const char* model = R"(def step(self, s, f, v):
   while v['Kind'] == 'get' and s is None: __import__('time').sleep(1)
   return (v['To'], None) if v['Kind'] == 'put' else (s, s))";
   const char* history =
-      R"({"ClientId":0,"Input":{"Kind":"put","Node":"x","To":1},"Output":null,"Call":1,"Return":2}
-{"ClientId":1,"Input":{"Kind":"get","Node":"y","To":0},"Output":1,"Call":3,"Return":4})";
-  EXPECT_THAT(expect_exit(0, model, history, {"--budget", "6s"}),
-              testing::HasSubstr("each Node has its own and the history is undecided"));
+      R"({"ClientId":0,"Input":{"Kind":"put","Key":"x","To":1},"Output":null,"Call":1,"Return":2}
+{"ClientId":1,"Input":{"Kind":"get","Key":"y","To":0},"Output":1,"Call":3,"Return":4})";
+  EXPECT_THAT(
+      expect_exit(254, model, history, {"--budget", "6s"}),
+      testing::HasSubstr("--key-field Key or --key-field none, found a history that is undecided"));
+  expect_exit(0, model, history, {"--key-field", "none"});
+}
+
+TEST_F(ModelInputs, AResultBesideTheValueIsTriedToo) {
+  const char* model = "def step(self, s, f, v): return s, 1";
+  const char* history = R"({"process":0,"type":"invoke","f":"next"}
+{"process":0,"type":"ok","f":"next","value":1,"result":2})";
+  EXPECT_THAT(expect_exit(254, model, history), testing::HasSubstr(R"(--map "output=result")"));
+  expect_exit(1, model, history, {"--map", "output=result"});
+  expect_exit(0, model, history, {"--map", "ignore=result"});
 }
 
 TEST_F(ModelInputs, TheNameOfTheOperationIsNoKey) {

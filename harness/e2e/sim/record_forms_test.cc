@@ -68,10 +68,63 @@ TEST_F(RecordForms, HarmlessFieldsAreNamedAndChangeNoVerdict) {
   const Ended valid = check_table(head + rows);
   EXPECT_EQ(valid.code, 0);
   EXPECT_EQ(valid.err, "");
-  EXPECT_EQ(
-      check_table(head + "0,put,1,1,2,a,,\n1,get,1,3,4,a,,\n1,get,1,5,6,a,,\n0,get,1,7,8,b,,\n")
-          .code,
-      0);
+}
+
+TEST_F(RecordForms, ADoubtIsARefusalOrIsNotMentioned) {
+  const auto table = [](const std::string& field) {
+    return "client,op,value,call,return," + field +
+           "\n0,put,1,1,2,a\n0,get,1,3,4,a\n1,get,1,5,6,b\n0,get,1,7,8,a\n";
+  };
+  const Ended harmless = check_table(table("server"));
+  EXPECT_EQ(harmless.code, 0);
+  EXPECT_EQ(harmless.err, "");
+  const Ended refused = check_table(table("account"));
+  EXPECT_EQ(refused.code, 254);
+  EXPECT_THAT(refused.err, HasSubstr(R"(expected --map "key=account" or --map "ignore=account")"));
+  EXPECT_EQ(check_table(table("account"), "--map key=account").code, 1);
+  EXPECT_EQ(check_table(table("account"), "--map ignore=account").code, 0);
+}
+
+TEST_F(RecordForms, PairsThatMayHoldKeysAreTriedBothWays) {
+  write("h.edn", R"({:process 0 :type :invoke :f :write :value [1 5]}
+                    {:process 0 :type :ok :f :write :value [1 5]}
+                    {:process 0 :type :invoke :f :write :value [2 6]}
+                    {:process 0 :type :ok :f :write :value [2 6]}
+                    {:process 0 :type :invoke :f :read :value [1 0]}
+                    {:process 0 :type :ok :f :read :value [1 5]})");
+  EXPECT_THAT(command("check h.edn").err, HasSubstr("expected --independent yes or"));
+  EXPECT_EQ(command("check h.edn --independent yes").code, 0);
+  EXPECT_EQ(command("check h.edn --independent no").code, 1);
+}
+
+TEST_F(RecordForms, TheSequentialCheckerNeedsNoHeader) {
+  const std::string stale = "process,f,value,call,return\n0,put,1,1,2\n0,put,2,3,4\n1,get,1,5,6\n";
+  EXPECT_EQ(check_table(stale).code, 1);
+  EXPECT_EQ(check_table(stale, "--checker sequential").code, 0);
+  EXPECT_EQ(check_table(stale + "0,get,1,7,8\n", "--checker sequential").code, 1);
+  EXPECT_EQ(check_table(stale, "--checker sequential --checker linearizable").code, 254);
+  EXPECT_EQ(check_table(stale + "0,append,3,7,8\n", "--checker sequential").code, 254);
+}
+
+TEST_F(RecordForms, SplitSessionsAreNeverSequentiallyConsistent) {
+  for (const char* text : {"f,value,call,return\nput,1,1,2\nput,2,3,4\nget,1,5,6\n",
+                           "process,f,value,call,return\n0,put,1,1,\n0,put,2,3,4\n0,get,1,5,6\n"})
+    EXPECT_EQ(check_table(text, "--checker sequential").code, 2) << text;
+}
+
+TEST_F(RecordForms, AWitnessOfAFirstReadNamesTheInitialValue) {
+  const std::string head = "f,value,call,return\n", stale = "put,1,3,4\nput,2,5,6\nget,1,7,8\n";
+  EXPECT_THAT(check_table(head + "get,none,1,2\n" + stale).out, HasSubstr(R"(--initial '"none"')"));
+  EXPECT_THAT(check_table(head + "put,1,1,2\nget,7,3,4\n").out, Not(HasSubstr("--initial")));
+}
+
+TEST_F(RecordForms, AFifoQueueIsCheckedForLinearizability) {
+  const std::string two = "f,value,call,return\nenqueue,1,1,2\nenqueue,2,3,4\n";
+  const std::string model = "--model fifo-queue";
+  EXPECT_EQ(check_table(two, model).code, 4);
+  EXPECT_THAT(check_table(two + "dequeue,2,5,6\n", model).out, HasSubstr("2 overtook 1"));
+  EXPECT_THAT(check_table(two + "dequeue,,5,6\n", model).out, HasSubstr("found the queue empty"));
+  EXPECT_EQ(check_table(two + "dequeue,,5,\ndequeue,2,6,7\ndequeue,,8,9\n", model).code, 0);
 }
 
 TEST_F(RecordForms, AFieldWithANameLikeAKeyIsTriedAsOne) {
