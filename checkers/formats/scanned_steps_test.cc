@@ -9,7 +9,8 @@ namespace assay {
 namespace {
 
 std::string draw_steps(Rng& rng) {
-  const auto one_of = [&](std::vector<std::string> usual, std::vector<std::string> odd) {
+  const auto one_of = [&](const std::vector<std::string>& usual,
+                          const std::vector<std::string>& odd) {
     const std::vector<std::string>& texts = rng.chance(1, 30) ? odd : usual;
     return texts[rng.below(texts.size())];
   };
