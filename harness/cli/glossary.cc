@@ -184,7 +184,8 @@ const std::vector<GlossaryEntry>& glossary() {
        "record is an invoke, ok, fail or info, or when a read found its key absent; without\n"
        ":WORD, whenever the field is set. records=FIELD names their list in one object, and\n"
        "ignore=FIELD drops a field. A dot leads into an object, * stands for any name, and |\n"
-       "separates alternatives.\n"
+       "separates alternatives. step.f, step.key and step.value name the fields of a\n"
+       "transaction's steps, if those are objects.\n"
        "Next: `assay check FILE --map 'f=input.kind,return=ret,info=ok:false'`.\n"},
       {"history",
        {"histories"},
@@ -408,6 +409,8 @@ const std::vector<GlossaryEntry>& glossary() {
         "internal",
         "non-repeatable-read",
         "fractured-read",
+        "missed-own-write",
+        "causality-violation",
         "torn-append",
         "ww",
         "wr",
@@ -430,6 +433,8 @@ const std::vector<GlossaryEntry>& glossary() {
        "  internal             contradicts its own transaction's writes\n"
        "  non-repeatable-read  differs from an earlier read in its transaction\n"
        "  fractured-read       sees one write of a transaction and misses another\n"
+       "  missed-own-write     misses a write of an earlier transaction of its client\n"
+       "  causality-violation  misses a write that reached it through other transactions\n"
        "  torn-append          saw an append without the one that its writer made before\n"},
       {"gap_ms_max",
        {"recovery time", "outage"},
