@@ -76,7 +76,11 @@ void print_certificate(const Certificate& certificate, const CertifyRequest& req
   if (const CertificateCell* problem = first_problem(certificate))
     next = is_violation(problem->status()) && !problem->control_for ? "assay shrink " + shell_word(folder)
                                                                     : "assay rerun " + shell_word(folder + "/" + problem->run_folder);
-  const std::string end = fmt::format("\nReport: {}/certificate.html{}{}", report::printable(folder),
+  const bool has_proposal =
+      std::ranges::any_of(certificate.assessment.failures, [](const FailureGroup& one) { return !one.proposal.empty(); });
+  const std::string end = fmt::format("{}\nReport: {}/certificate.html{}{}",
+                                      has_proposal ? "\nUntil the fix: summary.md proposes entries for --known-failures" : "",
+                                      report::printable(folder),
                                       next.empty() ? "" : "\nNext: " + report::printable(next), note.empty() ? "" : "\n" + note);
   const TextOptions screen = console.text_options();
   console.say(certificate_summary(certificate, screen) + end, certificate_text(certificate, screen) + end);

@@ -93,6 +93,18 @@ class Verification {
     return std::ranges::max(again_.assessment.apart_from_known, today_.assessment.apart_from_known, {}, &Conclusion::verdict);
   }
 
+  // After conclusion(). Entries that excuse nothing here.
+  void note_idle_entries() const {
+    for (const FailureGroup& group : again_.assessment.failures) {
+      const KnownFailure& entry = group.entry;
+      if (group.status == FailureStatus::kExpired)
+        console_.say(report::printable(fmt::format("note: the entry for {} has expired; its last day was {}", entry.fingerprint, entry.expires)));
+      if (group.status == FailureStatus::kNoLongerSeen && !entry.expired && !entry.triggers.empty())
+        console_.say(report::printable(fmt::format("note: {} was not seen; once it is fixed, remove its entry, so that {} is tested again",
+                                                   entry.fingerprint, triggers_text(entry.triggers))));
+    }
+  }
+
   // For the last line.
   std::string unchecked_text() const {
     const char* remedy = by_program_ > 0 ? " (--model names the workload program)" : "";
@@ -355,6 +367,7 @@ Result<void> check_model_names(const ModelCommands& models, const Certificate& c
 
 void add_unmet_verdict(const ReleaseGate& gate, Verification& verification, std::vector<std::string>& unmet) {
   const Conclusion conclusion = verification.conclusion(gate);
+  verification.note_idle_entries();
   if (const auto line = unmet_verdict(gate, conclusion)) unmet.insert(unmet.begin(), *line);
   if (!gate.strict) return;
   for (const KnownFailure& entry : gate.known.entries)
