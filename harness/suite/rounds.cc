@@ -266,14 +266,26 @@ class RoundRunner {
     return kept;
   }
 
+  TimeLeft time_left(RoundPlan& plan) const {
+    const Nanos now = executor_.now(), deadline = time_of(0).deadline;
+    if (now >= deadline) return TimeLeft::kNone;
+    const bool is_late =
+        deadline != kNever && plan.schedule().required_time_left(now) >= deadline - now;
+    return is_late ? TimeLeft::kOnlyForRequired : TimeLeft::kSpare;
+  }
+
   Result<void> add_follow_ups(size_t index, RoundPlan& plan) {
-    std::vector<SuiteCell> runs = follow_ups_.after(plan.suite().cells[index]);
+    const TimeLeft time = time_left(plan);
+    const bool has_wrong_answer = std::ranges::any_of(detours_.failures(), [](const Failure& one) {
+      return one.example.status == Status::kInvalid && !one.example.is_crash();
+    });
+    std::vector<SuiteCell> runs =
+        follow_ups_.after(plan.suite().cells[index], time == TimeLeft::kNone && has_wrong_answer);
     if (must_stop()) return {};
     if (options_.steers) {
       if (auto steered = steer_after(index, plan); !steered) return steered;
       if (options_.control_time > Nanos{})
-        std::ranges::move(detours_.take_reruns(executor_.now() < time_of(0).deadline),
-                          std::back_inserter(runs));
+        std::ranges::move(detours_.take_reruns(time), std::back_inserter(runs));
     }
     if (auto keyed = compute_keys({runs}); !keyed) return keyed;
     for (const SuiteCell& run : runs) {
@@ -327,14 +339,11 @@ class RoundRunner {
     Schedule schedule({.deadline = std::min(limit, time_of(0).deadline),
                        .parallel = static_cast<double>(jobs_.most),
                        .slowdown = slowdown_});
-    std::set<std::string> repeated;
-    for (size_t i = 0; i < runs.size(); ++i) {
-      const std::string of = runs[i].purpose.control_run.value_or(ControlRun()).of;
+    for (size_t i = 0; i < runs.size(); ++i)
       schedule.add({.index = i,
                     .expected = runs[i].duration,
                     .at_least = least_duration(runs[i].cell.spec),
-                    .required = repeated.insert(of).second});
-    }
+                    .required = runs[i].cell.id.ends_with("-1")});
     SuiteOptions options{.label = "controls",
                          .jobs = jobs_,
                          .schedule = &schedule,

@@ -104,7 +104,7 @@ Triggers Detours::avoided_apart_from(const Failure* own) const {
   return all;
 }
 
-std::vector<SuiteCell> Detours::take_reruns(bool has_time) {
+std::vector<SuiteCell> Detours::take_reruns(TimeLeft time) {
   std::vector<SuiteCell> runs;
   for (const Failure& failure : failures_) {
     int so_far = 0;
@@ -115,6 +115,7 @@ std::vector<SuiteCell> Detours::take_reruns(bool has_time) {
       so_far += reruns_[run.name];
       for (const auto& [rerun, of] : unrecorded_) is_waiting |= of == run.name;
     }
+    const bool has_time = time == TimeLeft::kSpare || (time != TimeLeft::kNone && cases.size() > 1);
     if (is_waiting || failure.cause.proven || so_far >= (has_time ? detours::kRerunsMax : 1))
       continue;
     std::ranges::stable_sort(cases, {}, &SuiteCell::duration);

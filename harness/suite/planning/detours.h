@@ -11,6 +11,8 @@
 
 namespace assay {
 
+enum class TimeLeft : uint8_t { kNone, kOnlyForRequired, kSpare };
+
 class Detours {
  public:
   // `known` must outlive it.
@@ -25,9 +27,9 @@ class Detours {
   void learn(const CertificateCell& record);
   // The cell's run has ended, with this spec. Call it after learn().
   void note_end(const SuiteCell& cell, const TestSpec& ran);
-  // Each tries the likeliest trigger that was not tried yet. A failure gets one at a time, and
-  // once the suite's time is up, only its first.
-  std::vector<SuiteCell> take_reruns(bool has_time);
+  // Each tries the likeliest trigger that was not tried yet. A failure gets one at a time. Without
+  // time it gets only its first, and so does one that spoils a single test case while others wait.
+  std::vector<SuiteCell> take_reruns(TimeLeft time);
   // The failed test cases that can now reach their goals, for the suite to run if it needs them.
   std::vector<SuiteCell> take_second_chances();
 

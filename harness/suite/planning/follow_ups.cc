@@ -18,7 +18,7 @@ bool may_be_power_loss(const Trigger& trigger) {
 }  // namespace
 }  // namespace follow_ups
 
-std::vector<SuiteCell> FollowUps::after(const SuiteCell& cell) {
+std::vector<SuiteCell> FollowUps::after(const SuiteCell& cell, bool is_settled) {
   std::vector<SuiteCell> runs;
   const CertificateCell* record = records_.find(cell.cell.id);
   if (record == nullptr || record->status() == Status::kNotRun || cell.control_for ||
@@ -31,8 +31,13 @@ std::vector<SuiteCell> FollowUps::after(const SuiteCell& cell) {
   // Its members follow, and are shorter.
   const bool is_replaced = cell.is_pack() && record->evidence.completion == Status::kVacuous;
   if (auto run =
-          tries_untraced_ && !is_replaced ? trials_.after(cell, *record, known_) : std::nullopt)
-    spent_ < time_ ? runs.push_back(std::move(*run)) : trials_.give_up(run->cell.id);
+          tries_untraced_ && !is_replaced ? trials_.after(cell, *record, known_) : std::nullopt) {
+    if (records_.find(run->cell.id) != nullptr || (spent_ < time_ && !is_settled)) {
+      runs.push_back(std::move(*run));
+    } else {
+      trials_.give_up(run->cell.id);
+    }
+  }
   if (cell.purpose.is_diagnostic() || record->evidence.findings.empty() ||
       !followed_.insert(cell.cell.id).second)
     return runs;

@@ -28,10 +28,11 @@ class FollowUps {
   // - After a portability warning it runs again within the store's claims, and on ext4, so that
   //   a bug which does not need the harsher fault still counts.
   // - A crash or a harness failure may be the tracer's.
-  // No trial of the tracer goes on once the control runs have taken `time` together.
-  std::vector<SuiteCell> after(const SuiteCell& cell);
-  // Those that only explain the failures so far, and have not run. The first one of each failure
-  // comes first. `traced` are the failures as far as their triggers are known.
+  // No trial of the tracer goes on once the control runs have taken `time` together, or the
+  // suite `is_settled`: its time is up, and it has failed whatever the tracer did.
+  std::vector<SuiteCell> after(const SuiteCell& cell, bool is_settled);
+  // Those that only explain the failures so far, and have not run; each id ends with its number.
+  // `traced` are the failures as far as their triggers are known.
   std::vector<SuiteCell> controls(std::span<const Failure> traced) const;
   Nanos spent() const { return spent_; }
   const TracerTrials& trials() const { return trials_; }

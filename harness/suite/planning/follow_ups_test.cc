@@ -44,7 +44,8 @@ class FollowUpsTest : public ::testing::Test {
         return steers_ && faults && std::ranges::count(*faults, fault.kind, &FaultSpec::kind) == 0;
       });
       Verdict verdict = testing_evidence::run_with({audit, {.name = "node-exits"}});
-      if (failing.contains(test_case.id))
+      if (failing.contains(test_case.id) ||
+          (steers_ && std::ranges::count(audit.faults, "pause", &FaultTally::kind) > 0))
         verdict.add(testing_evidence::violation("node-exits", {"code 1", seconds(2), seconds(2)}));
       return verdict;
     });
@@ -67,7 +68,7 @@ class FollowUpsTest : public ::testing::Test {
   TempFolder folder_;
   Nanos control_time_ = seconds(3600);
   std::optional<Nanos> target_time_;
-  bool steers_ = false;  // then a run has only the faults of its spec
+  bool steers_ = false;  // then a run has only the faults of its spec, and a pause fails it
   CertifyRequest request_{.target = folder_ / "store.json"};
   Verdict audit_{.name = "non-vacuity",
                  .counts = {{"first_modelled_power_loss_ms", 1000}},
@@ -94,6 +95,20 @@ TEST_F(FollowUpsTest, AFailureWithAnotherTriggerIsNotRepeated) {
                                {"a"});
   EXPECT_EQ(runs_on_ext4(made), 0);
   EXPECT_THAT(certificate_html(made), ::testing::HasSubstr("power-loss,pause, without pause"));
+}
+
+TEST_F(FollowUpsTest, WhileRequiredCasesAreLateAFailureOfOneCaseGetsOneRerun) {
+  steers_ = true;
+  const auto reruns = [&](Nanos target_time) {
+    target_time_ = target_time;
+    const Certificate made = run(R"({"name": "a", "nemesis": "pause,kill", "required": true},
+        {"name": "b", "nemesis": "kill", "required": true, "time_limit": "10m"})",
+                                 {"a", "a.without-1", "a.without-2"});
+    return std::ranges::count_if(
+        made.cells, [](const CertificateCell& cell) { return cell.id.starts_with("a.without"); });
+  };
+  EXPECT_EQ(reruns(seconds(300)), 1);
+  EXPECT_GT(reruns(seconds(36'000)), 1);
 }
 
 TEST_F(FollowUpsTest, OnceTheTimeIsUpAFailureGetsOneRunOnExt4) {
@@ -182,12 +197,16 @@ class TracerTrialsTest : public FollowUpsTest {
     request.profile = *parse_profile(
         R"({"cases": [{"name": "a", "nemesis": "thread-stall,pause", "code_coverage": true}]})",
         "p.json");
+    request.profile.target_time = target_time_;
     ScriptedExecutor executor(
         [&](const TestCase& test_case, const RunAttempt&) { return store(test_case); });
     Console console({.verbosity = -1});
     const TempFolder out;
-    const RoundsOptions options{
-        .folder = out.path(), .jobs = 1, .fail_fast = true, .tries_untraced = true};
+    const RoundsOptions options{.folder = out.path(),
+                                .jobs = 1,
+                                .fail_fast = !steers_,
+                                .steers = steers_,
+                                .tries_untraced = true};
     auto result = run_rounds(request, options, executor, console);
     if (const auto crashes = result->tracer_crashes) {
       set_aside_traced_runs(result->records, *crashes);
@@ -220,6 +239,19 @@ TEST_F(TracerTrialsTest, AWrongAnswerStands) {
   EXPECT_EQ(made.verdict(), Status::kInvalid);
   EXPECT_THAT(report::controls_sentence(made, "lost-write"),
               testing::Not(testing::HasSubstr("showed again")));
+}
+
+TEST_F(TracerTrialsTest, OnceTheTimeIsUpOnlyAnOpenVerdictWaitsForATrial) {
+  steers_ = true;
+  target_time_ = seconds(1);
+  const auto has_last_run = [&](const std::vector<const char*>& violations) {
+    const Certificate made = certified(
+        [&](const TestCase& run) { return run.spec.code_coverage ? with(violations) : with({}); });
+    return std::ranges::any_of(
+        made.cells, [](const CertificateCell& cell) { return cell.id.starts_with("a.again-3"); });
+  };
+  EXPECT_TRUE(has_last_run({"node-exits"}));
+  EXPECT_FALSE(has_last_run({"node-exits", "durable"}));
 }
 
 TEST_F(TracerTrialsTest, ACrashStandsIfAnyRunOfTheTrialDisagrees) {
