@@ -8,6 +8,7 @@
 #include "checkers/formats/reading_notes.h"
 #include "checkers/history/header_member.h"
 #include "checkers/registry.h"
+#include "checkers/txn/isolation.h"
 
 namespace assay {
 
@@ -30,9 +31,12 @@ Result<void> claim_sequential_reads(const std::vector<std::string>& checkers, Hi
 
 void confirm_sessions(const History& history, Verdict& verdict) {
   const auto& notes = history.header().reading;
-  if (!notes || !notes->splits_sessions || verdict.word() != Word::kValid ||
-      verdict.find("sequential") == nullptr)
-    return;
+  if (!notes || !notes->splits_sessions || verdict.word() != Word::kValid) return;
+  const auto models = claimed_models(history.header());
+  const bool isolates_sessions =
+      verdict.find("isolation") != nullptr && models &&
+      std::ranges::count(*models, TxnOrder::kSession, &ConsistencyModel::order) > 0;
+  if (!isolates_sessions && verdict.find("sequential") == nullptr) return;
   verdict.add({.name = "sessions",
                .safety = Safety::kUnknown,
                .reason = "some operations have no process, or overlap another of theirs, so their "

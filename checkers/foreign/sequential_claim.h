@@ -12,8 +12,8 @@ namespace assay {
 // would then demand less of reads, or if the operations are not those of registers.
 Result<void> claim_sequential_reads(const std::vector<std::string>& checkers, History& history);
 
-// Sessions that the reader had to split allow more orders, so they make a valid verdict of that
-// checker unknown.
+// Sessions that the reader had to split allow more orders, so they make a valid verdict unknown,
+// both of that checker and of a model of transactions with session order.
 void confirm_sessions(const History& history, Verdict& verdict);
 
 }  // namespace assay

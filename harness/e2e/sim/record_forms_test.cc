@@ -112,6 +112,21 @@ TEST_F(RecordForms, SplitSessionsAreNeverSequentiallyConsistent) {
     EXPECT_EQ(check_table(text, "--checker sequential").code, 2) << text;
 }
 
+TEST_F(RecordForms, NorDoTheySatisfyAModelOfTransactionsWithSessionOrder) {
+  write("nameless.jsonl", R"({"f":"txn","value":[["w","x",1]],"call":0,"return":10}
+{"f":"txn","value":[["r","x",null]],"call":40,"return":50}
+)");
+  write("overlapping.jsonl", R"({"process":1,"f":"txn","value":[["w","x",1]],"call":0,"return":10}
+{"process":1,"f":"txn","value":[["w","y",1]],"call":5,"return":30}
+{"process":1,"f":"txn","value":[["r","x",1],["r","y",null]],"call":40,"return":50}
+)");
+  for (const std::string file : {"nameless.jsonl", "overlapping.jsonl"}) {
+    EXPECT_EQ(command("check -c serializable " + file).code, 0) << file;
+    EXPECT_EQ(command("check -c causal " + file).code, 2) << file;
+    EXPECT_EQ(command("check -c strong-session-serializable " + file).code, 2) << file;
+  }
+}
+
 TEST_F(RecordForms, AWitnessOfAFirstReadNamesTheInitialValue) {
   const std::string head = "f,value,call,return\n", stale = "put,1,3,4\nput,2,5,6\nget,1,7,8\n";
   EXPECT_THAT(check_table(head + "get,none,1,2\n" + stale).out, HasSubstr(R"(--initial '"none"')"));
