@@ -24,6 +24,7 @@ constexpr Nanos kWindUpTime = seconds(6);
 constexpr Nanos kFirstForecast = seconds(45);
 // About what it takes to prove a store blocked, at the default recovery time.
 constexpr Nanos kBlockedRunTime = seconds(40);
+constexpr Nanos kShortRerun = seconds(60);
 
 Nanos rounded_up(Nanos time) {
   const Nanos step = seconds(time < seconds(120) ? 10 : 60);
@@ -274,18 +275,31 @@ class RoundRunner {
     return is_late ? TimeLeft::kOnlyForRequired : TimeLeft::kSpare;
   }
 
+  // A rerun goes first, so a long one must fit beside the required test cases.
+  Nanos longest_rerun(RoundPlan& plan) const {
+    const Nanos now = executor_.now(), deadline = time_of(0).deadline;
+    if (deadline == kNever || options_.fail_fast) return kNever;
+    return std::max(kShortRerun, deadline - now - plan.schedule().required_time_left(now));
+  }
+
   Result<void> add_follow_ups(size_t index, RoundPlan& plan) {
     const TimeLeft time = time_left(plan);
+    const Nanos longest = longest_rerun(plan);
     const bool has_wrong_answer = std::ranges::any_of(detours_.failures(), [](const Failure& one) {
       return one.example.status == Status::kInvalid && !one.example.is_crash();
     });
-    std::vector<SuiteCell> runs =
-        follow_ups_.after(plan.suite().cells[index], time == TimeLeft::kNone && has_wrong_answer);
+    std::vector<SuiteCell> runs = follow_ups_.after(plan.suite().cells[index]);
+    // The verdict may depend on a trial, so a long one is only put off.
+    const bool others_wait =
+        std::ranges::any_of(plan.schedule().waiting(), &ScheduledCase::required);
+    std::ranges::move(follow_ups_.take_trials(time == TimeLeft::kNone && has_wrong_answer,
+                                              others_wait ? longest : kNever),
+                      std::back_inserter(runs));
     if (must_stop()) return {};
     if (options_.steers) {
       if (auto steered = steer_after(index, plan); !steered) return steered;
       if (options_.control_time > Nanos{})
-        std::ranges::move(detours_.take_reruns(time), std::back_inserter(runs));
+        std::ranges::move(detours_.take_reruns(time, longest), std::back_inserter(runs));
     }
     if (auto keyed = compute_keys({runs}); !keyed) return keyed;
     for (const SuiteCell& run : runs) {
@@ -298,12 +312,12 @@ class RoundRunner {
   }
 
   Result<void> steer_after(size_t index, RoundPlan& plan) {
-    const SuiteCell& cell = plan.suite().cells[index];
+    SuiteCell ran = plan.suite().cells[index];
     const Triggers before = detours_.avoided();
-    TestSpec ran = cell.cell.spec;
-    if (const CertificateCell* record = recorded(cell.cell.id); record && shows_violation(*record))
-      take_spec_as_run(*record, options_.folder, ran);
-    detours_.note_end(cell, ran);
+    const CertificateCell* record = recorded(ran.cell.id);
+    if (record != nullptr && shows_violation(*record))
+      take_spec_as_run(*record, options_.folder, ran.cell.spec);
+    detours_.note_end(ran, milliseconds(record != nullptr ? record->took_ms : 0));
     if (const Triggers& now = detours_.avoided(); now != before && !now.empty())
       console_.note(report::printable("to get past the failures, further runs leave out: " +
                                       triggers_text(now)));
@@ -343,7 +357,7 @@ class RoundRunner {
       schedule.add({.index = i,
                     .expected = runs[i].duration,
                     .at_least = least_duration(runs[i].cell.spec),
-                    .required = runs[i].cell.id.ends_with("-1")});
+                    .required = runs[i].priority == CasePriority::kRequired});
     SuiteOptions options{.label = "controls",
                          .jobs = jobs_,
                          .schedule = &schedule,

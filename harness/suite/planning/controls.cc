@@ -96,8 +96,10 @@ std::vector<SuiteCell> plan_ext4_runs(const CertifyRequest& request,
   std::vector<SuiteCell> runs;
   for (int number = 1; number <= kRunsOfAControl; ++number)
     for (const auto& [cell, spec] : specs)
-      if (auto run = control_run(*cell, spec, Control::kExt4, number))
+      if (auto run = control_run(*cell, spec, Control::kExt4, number)) {
+        run->priority = number == 1 ? CasePriority::kRequired : CasePriority::kByValue;
         runs.push_back(std::move(*run));
+      }
   return runs;
 }
 

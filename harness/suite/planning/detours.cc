@@ -75,15 +75,13 @@ void Detours::learn(const CertificateCell& record) {
   runs_.push_back(without_excused(record.full_evidence(), {}));
 }
 
-void Detours::note_end(const SuiteCell& cell, const TestSpec& ran) {
+void Detours::note_end(const SuiteCell& cell, Nanos took) {
   unrecorded_.erase(cell.cell.id);
   const auto run =
       std::ranges::find(runs_.rbegin(), runs_.rend(), cell.cell.id, &RunEvidence::name);
   if (run == runs_.rend() || (run->findings.empty() && failures_.empty())) return;
   if (!run->findings.empty() && !cell.purpose.control_run && !cell.cell.spec.soak) {
-    SuiteCell failed = cell;
-    failed.cell.spec = ran;
-    failed_.insert_or_assign(cell.cell.id, detours::alone(std::move(failed)));
+    failed_.insert_or_assign(cell.cell.id, Failed{detours::alone(cell), took});
     if (run->completion != Status::kValid && !cell.is_pack() && !cell.purpose.repeats_failure &&
         !cell.cell.id.ends_with(kSecondChanceSuffix))
       unfinished_.insert(cell.cell.id);
@@ -104,12 +102,12 @@ Triggers Detours::avoided_apart_from(const Failure* own) const {
   return all;
 }
 
-std::vector<SuiteCell> Detours::take_reruns(TimeLeft time) {
+std::vector<SuiteCell> Detours::take_reruns(TimeLeft time, Nanos longest) {
   std::vector<SuiteCell> runs;
   for (const Failure& failure : failures_) {
     int so_far = 0;
     bool is_waiting = false;
-    std::vector<const SuiteCell*> cases;
+    std::vector<const Failed*> cases;
     for (const FailedRun& run : failure.runs) {
       if (failed_.contains(run.name)) cases.push_back(&failed_.at(run.name));
       so_far += reruns_[run.name];
@@ -118,12 +116,14 @@ std::vector<SuiteCell> Detours::take_reruns(TimeLeft time) {
     const bool has_time = time == TimeLeft::kSpare || (time != TimeLeft::kNone && cases.size() > 1);
     if (is_waiting || failure.cause.proven || so_far >= (has_time ? detours::kRerunsMax : 1))
       continue;
-    std::ranges::stable_sort(cases, {}, &SuiteCell::duration);
-    for (const SuiteCell* failed : cases) {
-      auto run = rerun_of(failure, *failed, reruns_[failed->cell.id] + 1);
+    if (cases.size() == 1 && cases.front()->took > longest) continue;
+    std::ranges::stable_sort(cases, {}, [](const Failed* one) { return one->cell.duration; });
+    for (const Failed* failed : cases) {
+      const std::string& id = failed->cell.cell.id;
+      auto run = rerun_of(failure, failed->cell, reruns_[id] + 1);
       if (!run) continue;
-      ++reruns_[failed->cell.id];
-      unrecorded_.emplace(run->cell.id, failed->cell.id);
+      ++reruns_[id];
+      unrecorded_.emplace(run->cell.id, id);
       runs.push_back(std::move(*run));
       break;
     }
@@ -155,9 +155,9 @@ std::vector<SuiteCell> Detours::take_second_chances() {
   std::erase_if(unfinished_, [&](const std::string& id) {
     const auto failed = failed_.find(id);
     if (failed == failed_.end()) return true;
-    SuiteCell run = failed->second;
+    SuiteCell run = failed->second.cell;
     set_avoided(avoided_, run);
-    if (run.purpose.avoided == failed->second.purpose.avoided) return false;
+    if (run.purpose.avoided == failed->second.cell.purpose.avoided) return false;
     run.cell.id += kSecondChanceSuffix;
     runs.push_back(std::move(run));
     return true;

@@ -25,15 +25,21 @@ class Detours {
   std::vector<SuiteCell> seeking_runs(const Suite& suite, const CertifyRequest& request) const;
 
   void learn(const CertificateCell& record);
-  // The cell's run has ended, with this spec. Call it after learn().
-  void note_end(const SuiteCell& cell, const TestSpec& ran);
+  // A run has ended; the cell has its spec as it ran. Call it after learn().
+  void note_end(const SuiteCell& cell, Nanos took);
   // Each tries the likeliest trigger that was not tried yet. A failure gets one at a time. Without
   // time it gets only its first, and so does one that spoils a single test case while others wait.
-  std::vector<SuiteCell> take_reruns(TimeLeft time);
+  // If that case took longer than `longest`, its rerun waits for a call that allows more.
+  std::vector<SuiteCell> take_reruns(TimeLeft time, Nanos longest);
   // The failed test cases that can now reach their goals, for the suite to run if it needs them.
   std::vector<SuiteCell> take_second_chances();
 
  private:
+  struct Failed {
+    SuiteCell cell;
+    Nanos took;
+  };
+
   Triggers avoided_apart_from(const Failure* own) const;
   std::optional<SuiteCell> rerun_of(const Failure& failure, const SuiteCell& failed,
                                     int number) const;
@@ -42,7 +48,7 @@ class Detours {
   Triggers avoided_;
   std::vector<RunEvidence> runs_;  // the latest
   std::vector<Failure> failures_;
-  std::map<std::string, SuiteCell> failed_;        // by id
+  std::map<std::string, Failed> failed_;           // by id
   std::set<std::string> unfinished_;               // those of them that fell short of their goals
   std::map<std::string, int> reruns_;              // by the test case that they repeat
   std::map<std::string, std::string> unrecorded_;  // reruns, with that test case

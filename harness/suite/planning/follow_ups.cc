@@ -18,7 +18,7 @@ bool may_be_power_loss(const Trigger& trigger) {
 }  // namespace
 }  // namespace follow_ups
 
-std::vector<SuiteCell> FollowUps::after(const SuiteCell& cell, bool is_settled) {
+std::vector<SuiteCell> FollowUps::after(const SuiteCell& cell) {
   std::vector<SuiteCell> runs;
   const CertificateCell* record = records_.find(cell.cell.id);
   if (record == nullptr || record->status() == Status::kNotRun || cell.control_for ||
@@ -30,14 +30,9 @@ std::vector<SuiteCell> FollowUps::after(const SuiteCell& cell, bool is_settled) 
   if (cell.purpose.is_diagnostic()) spent_ += milliseconds(record->took_ms);
   // Its members follow, and are shorter.
   const bool is_replaced = cell.is_pack() && record->evidence.completion == Status::kVacuous;
-  if (auto run =
-          tries_untraced_ && !is_replaced ? trials_.after(cell, *record, known_) : std::nullopt) {
-    if (records_.find(run->cell.id) != nullptr || (spent_ < time_ && !is_settled)) {
-      runs.push_back(std::move(*run));
-    } else {
-      trials_.give_up(run->cell.id);
-    }
-  }
+  if (tries_untraced_ && !is_replaced)
+    if (auto run = trials_.after(cell, *record, known_))
+      due_.emplace_back(std::move(*run), milliseconds(record->took_ms));
   if (cell.purpose.is_diagnostic() || record->evidence.findings.empty() ||
       !followed_.insert(cell.cell.id).second)
     return runs;
@@ -51,6 +46,21 @@ std::vector<SuiteCell> FollowUps::after(const SuiteCell& cell, bool is_settled) 
     for (SuiteCell& control : plan_ext4_runs(request_, failed_cases(), known_))
       if (const auto& purpose = control.purpose.control_run; purpose && purpose->of == cell.cell.id)
         runs.push_back(std::move(control));
+  }
+  return runs;
+}
+
+std::vector<SuiteCell> FollowUps::take_trials(bool is_settled, Nanos longest) {
+  std::vector<SuiteCell> runs;
+  for (auto& [run, took] : std::exchange(due_, {})) {
+    const bool has_begun = records_.find(run.cell.id) != nullptr;
+    if (!has_begun && (spent_ >= time_ || is_settled)) {
+      trials_.give_up(run.cell.id);
+    } else if (!has_begun && took > longest) {
+      due_.emplace_back(std::move(run), took);
+    } else {
+      runs.push_back(std::move(run));
+    }
   }
   return runs;
 }

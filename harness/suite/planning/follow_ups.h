@@ -24,13 +24,14 @@ class FollowUps {
         tries_untraced_(tries_untraced),
         time_(time) {}
 
-  // The new runs that the verdict needs, given the cell's record:
-  // - After a portability warning it runs again within the store's claims, and on ext4, so that
-  //   a bug which does not need the harsher fault still counts.
-  // - A crash or a harness failure may be the tracer's.
-  // No trial of the tracer goes on once the control runs have taken `time` together, or the
-  // suite `is_settled`: its time is up, and it has failed whatever the tracer did.
-  std::vector<SuiteCell> after(const SuiteCell& cell, bool is_settled);
+  // Learns the cell's record. After a portability warning it runs again within the store's claims,
+  // and on ext4, so that a bug which does not need the harsher fault still counts.
+  std::vector<SuiteCell> after(const SuiteCell& cell);
+  // A crash or a harness failure may be the tracer's. These are the next runs of its trials; those
+  // that take longer than `longest` wait for a later call. No trial goes on once the control runs
+  // have taken `time` together, or the suite `is_settled`: its time is up, and it has failed
+  // whatever the tracer did.
+  std::vector<SuiteCell> take_trials(bool is_settled, Nanos longest);
   // Those that only explain the failures so far, and have not run; each id ends with its number.
   // `traced` are the failures as far as their triggers are known.
   std::vector<SuiteCell> controls(std::span<const Failure> traced) const;
@@ -48,6 +49,7 @@ class FollowUps {
   const Nanos time_;
   Nanos spent_;
   TracerTrials trials_;
+  std::vector<std::pair<SuiteCell, Nanos>> due_;  // their next runs, and what the last ones took
   std::vector<SuiteCell> failed_;
   std::set<std::string> followed_;  // their names
   std::set<std::string> on_ext4_;   // fingerprints that reruns there have shown

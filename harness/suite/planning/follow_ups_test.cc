@@ -111,6 +111,19 @@ TEST_F(FollowUpsTest, WhileRequiredCasesAreLateAFailureOfOneCaseGetsOneRerun) {
   EXPECT_GT(reruns(seconds(36'000)), 1);
 }
 
+TEST_F(FollowUpsTest, ALongCaseIsRerunOnlyInSpareTime) {
+  steers_ = true;
+  const auto is_rerun = [&](Nanos target_time) {
+    target_time_ = target_time;
+    const Certificate made = run(R"({"name": "a", "nemesis": "pause,kill", "time_limit": "2m"},
+        {"name": "b", "nemesis": "kill", "required": true, "time_limit": "2m"})",
+                                 {"a"});
+    return std::ranges::count(made.cells, "a.without-1", &CertificateCell::id) > 0;
+  };
+  EXPECT_FALSE(is_rerun(seconds(300)));
+  EXPECT_TRUE(is_rerun(seconds(3600)));
+}
+
 TEST_F(FollowUpsTest, OnceTheTimeIsUpAFailureGetsOneRunOnExt4) {
   target_time_ = seconds(1);
   EXPECT_EQ(runs_on_ext4(run(kPlain, {"a"})), 1);
@@ -194,9 +207,7 @@ class TracerTrialsTest : public FollowUpsTest {
   // As `certify` does.
   Certificate certified(const std::function<std::optional<Verdict>(const TestCase&)>& store) {
     CertifyRequest request = request_;
-    request.profile = *parse_profile(
-        R"({"cases": [{"name": "a", "nemesis": "thread-stall,pause", "code_coverage": true}]})",
-        "p.json");
+    request.profile = *parse_profile(fmt::format(R"({{"cases": [{}]}})", cases_), "p.json");
     request.profile.target_time = target_time_;
     ScriptedExecutor executor(
         [&](const TestCase& test_case, const RunAttempt&) { return store(test_case); });
@@ -216,7 +227,24 @@ class TracerTrialsTest : public FollowUpsTest {
     }
     return make_certificate(request, result->first_round, result->records);
   }
+
+  std::string cases_ = R"({"name": "a", "nemesis": "thread-stall,pause", "code_coverage": true})";
 };
+
+TEST_F(TracerTrialsTest, ALongTrialWaitsForTheRequiredCases) {
+  steers_ = true;
+  target_time_ = seconds(300);
+  cases_ = R"({"name": "a", "nemesis": "pause", "code_coverage": true, "time_limit": "2m",
+      "required": true}, {"name": "b", "nemesis": "kill", "time_limit": "2m", "required": true})";
+  std::vector<std::string> started;
+  const Certificate made = certified([&](const TestCase& run) {
+    started.push_back(run.id);
+    return run.id.starts_with("a") ? with({"node-exits"}) : with({});
+  });
+  EXPECT_EQ(made.verdict(), Status::kInvalid);
+  started.resize(3);
+  EXPECT_THAT(started, testing::ElementsAre("a", "b", "a.untraced-1"));
+}
 
 TEST_F(TracerTrialsTest, WhatFailsOnlyTracedIsNotHeldAgainstTheStore) {
   for (const std::optional<Verdict>& traced :
