@@ -117,6 +117,19 @@ TEST_F(CauseTest, ItsEntryExcusesTheSymptomOnlyAfterTheTrigger) {
   EXPECT_FALSE(is_known(runs_[0].findings[0], runs_[0], known));
 }
 
+TEST_F(CauseTest, AnEntryDoesNotExcuseFarMoreKeysThanItsFailureHarmed) {
+  add(2, {kKill}, true);
+  EXPECT_EQ(proposed().entries.at(0).max_keys, 0);
+  runs_[1].findings[0].keys = 8;
+  const KnownFailures known = proposed();
+  const auto excuses = [&](int64_t keys) {
+    runs_[0].findings[0].keys = keys;
+    return is_known(runs_[0].findings[0], runs_[0], known);
+  };
+  EXPECT_TRUE(excuses(40));
+  EXPECT_FALSE(excuses(41));
+}
+
 TEST(LeftOut, IsAGapUnlessAKnownFailureHasThatTrigger) {
   const Trigger power_loss{standard_fault(FaultEffect::kPowerLoss)};
   const Obligations obligations{.guarantees = {{.guarantee = Guarantee::kCommitBeforeAck,

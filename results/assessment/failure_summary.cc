@@ -30,6 +30,18 @@ Triggers triggers_to_propose(const Failure& failure, std::span<const RunEvidence
   return {};
 }
 
+// A bug harms more keys in one run than in another, but far more point to another bug. Zero if no
+// check has named a key.
+int64_t keys_to_allow(const KnownFailure& entry, std::span<const RunEvidence> runs) {
+  constexpr int64_t kFactor = 5, kLeast = 20;
+  const KnownFailures listed{{entry}};
+  int64_t most = 0;
+  for (const RunEvidence& run : runs)
+    for (const RunFinding& finding : run.findings)
+      if (!run.control_for && is_known(finding, run, listed)) most = std::max(most, finding.keys);
+  return most == 0 ? 0 : std::max(kLeast, most * kFactor);
+}
+
 // Only the run that seeks the trigger will meet it, and the bug may show there in many ways.
 std::optional<KnownFailure> entry_of_failure(const Failure& failure,
                                              std::span<const Failure> failures,
@@ -97,8 +109,9 @@ FailureSummary summarize_failures(std::span<const RunEvidence> runs, const Known
   std::ranges::stable_sort(summary, {}, &FailureGroup::status);
   const std::vector<Failure> failures = group_failures(runs, known);
   for (const Failure& failure : failures) {
-    const auto entry = entry_of_failure(failure, failures, runs, known);
+    auto entry = entry_of_failure(failure, failures, runs, known);
     if (!entry) continue;
+    entry->max_keys = keys_to_allow(*entry, runs);
     const auto group = std::ranges::find(
         summary, entry->fingerprint, [](const FailureGroup& one) { return one.entry.fingerprint; });
     if (group != summary.end())
