@@ -11,6 +11,7 @@
 #include <map>
 
 #include "checkers/anomalies.h"
+#include "checkers/base/json_text.h"
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/cluster/incidents.h"
 #include "checkers/fact_table.h"
@@ -42,7 +43,7 @@ std::string how(const NodeExit& exit) {
 
 std::string said(const LogLine& log) {
   return std::string(log.node.text()) + " logged at " + format_point(log.time) + ": " +
-         std::string(log.line);
+         log_message(log.line);
 }
 
 std::string logged(const LogLine& log) {
@@ -279,6 +280,18 @@ class NodeExits : public Checker {
 };
 
 }  // namespace
+
+std::string log_message(std::string_view line) {
+  if (!line.starts_with('{')) return std::string(line);
+  if (const auto json = parse_json(line, ""); json && json->is_object())
+    return std::string(json->text_or("msg", json->text_or("message", line)));
+  // The history cuts a long line short, such as one with a stack trace.
+  constexpr std::string_view kMessage = R"("msg":")";
+  const size_t at = line.find(kMessage);
+  if (at == std::string_view::npos) return std::string(line);
+  line.remove_prefix(at + kMessage.size());
+  return std::string(line.substr(0, line.find('"')));
+}
 
 bool is_fatal_finding(const History& history, const std::vector<FaultInterval>& faults,
                       const LogLine& log) {

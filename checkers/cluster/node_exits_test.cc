@@ -38,6 +38,15 @@ TEST(NodeExits, ACrashIsInvalidAndNamesTheLogLine) {
   EXPECT_THAT(verdict.counts, Contains(Pair("exits unexpected", 1)));
 }
 
+TEST(NodeExits, ALineOfJsonIsShownByItsMessage) {
+  for (const std::string end : {R"(\"})", ""}) {
+    const Verdict verdict = judge_exits(
+        R"(observer info log {"node":"n2","line":"{\"ts\":1,\"msg\":\"no member\",\"stack\":\"main)" +
+        end + R"(","finding":"panic"} time=13s)");
+    EXPECT_THAT(verdict.reason, testing::EndsWith("n2 logged at 13.0 s: no member"));
+  }
+}
+
 TEST(NodeExits, ASlowShutdownIsExplainedByTheFatalLineOfTheSameProcess) {
   const auto reason_of = [](const std::string& finding, const std::string& between) {
     return judge_exits(R"(observer info log {"node":"n2","line":"BOOT FAILED","finding":")" + finding +

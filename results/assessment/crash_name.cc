@@ -7,7 +7,7 @@
 
 #include "checkers/anomalies.h"
 #include "checkers/base/formatting.h"
-#include "checkers/base/json_text.h"
+#include "checkers/cluster/node_exits.h"
 #include "results/report/markup.h"
 
 namespace assay {
@@ -31,16 +31,8 @@ std::string mask_numbers(std::string_view word) {
 }
 
 // A log line without its timestamp, directories and numbers.
-std::string normalised_log_line(std::string line) {
-  if (const auto json = parse_json(line, ""); json && json->is_object())
-    line = std::string(json->text_or("msg", json->text_or("message", line)));
-  // The history cuts a long line short, such as one with a stack trace.
-  constexpr std::string_view kMessage = R"("msg":")";
-  if (const size_t at = line.find(kMessage); line.starts_with('{') && at != std::string::npos) {
-    line.erase(0, at + kMessage.size());
-    line.resize(std::min(line.size(), line.find('"')));
-  }
-  std::istringstream stream(report::printable(line));
+std::string normalised_log_line(std::string_view line) {
+  std::istringstream stream(report::printable(log_message(line)));
   std::vector<std::string> words;
   for (std::string word; stream >> word;) {
     if (std::ranges::count(word, '/') > 1) word.erase(0, word.rfind('/') + 1);
@@ -60,7 +52,7 @@ std::string crash_name(std::string_view variant) {
   if (!variant.starts_with(kPrefix)) return std::string(variant);
   // A Go program may log a message and then panic with it. Both lines get the same name.
   constexpr std::string_view kPanic = "panic: ";
-  const std::string line = normalised_log_line(std::string(variant.substr(kPrefix.size())));
+  const std::string line = normalised_log_line(variant.substr(kPrefix.size()));
   return line.starts_with(kPanic) ? line.substr(kPanic.size()) : line;
 }
 

@@ -9,6 +9,7 @@
 #include "checkers/base/formatting.h"
 #include "checkers/claims/fault_traits.h"
 #include "checkers/claims/topology.h"
+#include "checkers/cluster/node_exits.h"
 #include "checkers/cluster/soak.h"
 #include "checkers/episode_context.h"
 #include "checkers/history/fill_records.h"
@@ -137,7 +138,7 @@ Rows crash_rows(const Report& report) {
   const bool has_message = message != log->lines.end();
   for (auto line = has_message ? message : message - std::min<ptrdiff_t>(std::ssize(log->lines), 2);
        line != log->lines.end() && lines.size() < 2; ++line)
-    lines.push_back(shortened(line->text, kQuotedMax));
+    lines.push_back(shortened(log_message(line->text), kQuotedMax));
   std::erase(lines, "");
   add_rows(rows, has_message ? "it logged" : "last logged", lines);
   if (const std::string part = lines.empty() ? "" : story::constant_part(lines.back());
