@@ -111,6 +111,11 @@ std::set<size_t> required_cases(const Suite& suite, const std::set<size_t>& wait
   }
   for (const size_t index : waiting)
     if (take(suite.cells[index].items)) required.insert(index);
+  // Only a run's record says that an item was left out on purpose.
+  for (const RunEvidence& run : runs) take(run.purpose.left_out);
+  for (const size_t index : required) take(suite.cells[index].purpose.left_out);
+  for (const size_t index : waiting)
+    if (take(suite.cells[index].purpose.left_out)) required.insert(index);
   return required;
 }
 

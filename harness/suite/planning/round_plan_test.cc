@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "harness/suite/certify/certify.h"
+#include "harness/suite/planning/avoidance.h"
 #include "harness/suite/planning/load_sizing.h"
 #include "harness/suite/planning/priorities.h"
 #include "harness/suite/rounds.h"
@@ -206,6 +207,18 @@ TEST(Priorities, TheRequiredCasesOfQuickAloneCanCertify) {
     fewer.cells.erase(fewer.cells.begin() + static_cast<ptrdiff_t>(i));
     EXPECT_NE(best_conclusion(request, fewer).verdict, Status::kValid) << least.cells[i].name;
   }
+}
+
+TEST(Priorities, ARequiredRunTestsEachItemOrRecordsThatItWasLeftOut) {
+  Suite suite = *make_suite({.target = "raft", .profile = *load_profile("quick")}, 0);
+  for (SuiteCell& cell : suite.cells)
+    if (!cell.control_for) set_avoided({{standard_fault(FaultEffect::kCrash)}}, cell);
+  const std::vector<size_t> all = cases_by_value(suite);
+  ItemSet missing = suite.inventory.required();
+  for (const size_t index : required_cases(suite, {all.begin(), all.end()}, {}, {}))
+    for (const ItemSet& items : {suite.cells[index].items, suite.cells[index].purpose.left_out})
+      std::erase_if(missing, [&](const ItemId& id) { return items.contains(id); });
+  for (const ItemId& id : missing) ADD_FAILURE() << id.text();
 }
 
 TEST(Schedule, TheEstimateFollowsTheStoreAndCountsRetries) {
