@@ -24,7 +24,6 @@ constexpr Nanos kWindUpTime = seconds(6);
 constexpr Nanos kFirstForecast = seconds(45);
 // About what it takes to prove a store blocked, at the default recovery time.
 constexpr Nanos kBlockedRunTime = seconds(40);
-constexpr Nanos kShortRerun = seconds(60);
 
 Nanos rounded_up(Nanos time) {
   const Nanos step = seconds(time < seconds(120) ? 10 : 60);
@@ -269,37 +268,27 @@ class RoundRunner {
 
   TimeLeft time_left(RoundPlan& plan) const {
     const Nanos now = executor_.now(), deadline = time_of(0).deadline;
-    if (now >= deadline) return TimeLeft::kNone;
-    const bool is_late =
-        deadline != kNever && plan.schedule().required_time_left(now) >= deadline - now;
-    return is_late ? TimeLeft::kOnlyForRequired : TimeLeft::kSpare;
-  }
-
-  // A rerun goes first, so a long one must fit beside the required test cases.
-  Nanos longest_rerun(RoundPlan& plan) const {
-    const Nanos now = executor_.now(), deadline = time_of(0).deadline;
-    if (deadline == kNever || options_.fail_fast) return kNever;
-    return std::max(kShortRerun, deadline - now - plan.schedule().required_time_left(now));
+    if (deadline == kNever) return {};
+    return {deadline - now, deadline - now - plan.schedule().required_time_left(now)};
   }
 
   Result<void> add_follow_ups(size_t index, RoundPlan& plan) {
     const TimeLeft time = time_left(plan);
-    const Nanos longest = longest_rerun(plan);
     const bool has_wrong_answer = std::ranges::any_of(detours_.failures(), [](const Failure& one) {
       return one.example.status == Status::kInvalid && !one.example.is_crash();
     });
     std::vector<SuiteCell> runs = follow_ups_.after(plan.suite().cells[index]);
     // The verdict may depend on a trial, so a long one is only put off.
-    const bool others_wait =
-        std::ranges::any_of(plan.schedule().waiting(), &ScheduledCase::required);
-    std::ranges::move(follow_ups_.take_trials(time == TimeLeft::kNone && has_wrong_answer,
-                                              others_wait ? longest : kNever),
+    const bool others_wait = !options_.fail_fast && std::ranges::any_of(plan.schedule().waiting(),
+                                                                        &ScheduledCase::required);
+    std::ranges::move(follow_ups_.take_trials(time.all <= Nanos{} && has_wrong_answer,
+                                              others_wait ? time.longest_rerun() : kNever),
                       std::back_inserter(runs));
     if (must_stop()) return {};
     if (options_.steers) {
       if (auto steered = steer_after(index, plan); !steered) return steered;
       if (options_.control_time > Nanos{})
-        std::ranges::move(detours_.take_reruns(time, longest), std::back_inserter(runs));
+        std::ranges::move(detours_.take_reruns(time), std::back_inserter(runs));
     }
     if (auto keyed = compute_keys({runs}); !keyed) return keyed;
     for (const SuiteCell& run : runs) {

@@ -102,7 +102,7 @@ Triggers Detours::avoided_apart_from(const Failure* own) const {
   return all;
 }
 
-std::vector<SuiteCell> Detours::take_reruns(TimeLeft time, Nanos longest) {
+std::vector<SuiteCell> Detours::take_reruns(TimeLeft time) {
   std::vector<SuiteCell> runs;
   for (const Failure& failure : failures_) {
     int so_far = 0;
@@ -113,11 +113,12 @@ std::vector<SuiteCell> Detours::take_reruns(TimeLeft time, Nanos longest) {
       so_far += reruns_[run.name];
       for (const auto& [rerun, of] : unrecorded_) is_waiting |= of == run.name;
     }
-    const bool has_time = time == TimeLeft::kSpare || (time != TimeLeft::kNone && cases.size() > 1);
-    if (is_waiting || failure.cause.proven || so_far >= (has_time ? detours::kRerunsMax : 1))
-      continue;
-    if (cases.size() == 1 && cases.front()->took > longest) continue;
+    if (is_waiting || failure.cause.proven || cases.empty()) continue;
     std::ranges::stable_sort(cases, {}, [](const Failed* one) { return one->cell.duration; });
+    const Nanos took = cases.front()->took;
+    if (cases.size() == 1 && took > time.longest_rerun()) continue;
+    const bool has_time = took <= time.all && (time.spare > Nanos{} || cases.size() > 1);
+    if (so_far >= (has_time ? detours::kRerunsMax : 1)) continue;
     for (const Failed* failed : cases) {
       const std::string& id = failed->cell.cell.id;
       auto run = rerun_of(failure, failed->cell, reruns_[id] + 1);

@@ -2,6 +2,7 @@
 // test case without a likely trigger, and then leaves that trigger out of the runs that follow.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <vector>
@@ -11,7 +12,14 @@
 
 namespace assay {
 
-enum class TimeLeft : uint8_t { kNone, kOnlyForRequired, kSpare };
+// Until the suite's deadline.
+struct TimeLeft {
+  Nanos all = kNever;
+  Nanos spare = kNever;  // beyond what the required test cases need; negative if they are late
+
+  // A rerun goes first, so a long one would starve the required test cases.
+  Nanos longest_rerun() const { return std::max(seconds(60), spare); }
+};
 
 class Detours {
  public:
@@ -27,10 +35,10 @@ class Detours {
   void learn(const CertificateCell& record);
   // A run has ended; the cell has its spec as it ran. Call it after learn().
   void note_end(const SuiteCell& cell, Nanos took);
-  // Each tries the likeliest trigger that was not tried yet. A failure gets one at a time. Without
-  // time it gets only its first, and so does one that spoils a single test case while others wait.
-  // If that case took longer than `longest`, its rerun waits for a call that allows more.
-  std::vector<SuiteCell> take_reruns(TimeLeft time, Nanos longest);
+  // Each tries the likeliest trigger that was not tried yet. A failure gets one at a time, and only
+  // its first may end after the deadline. If it spoils a single test case, further ones and long
+  // ones need spare time.
+  std::vector<SuiteCell> take_reruns(TimeLeft time);
   // The failed test cases that can now reach their goals, for the suite to run if it needs them.
   std::vector<SuiteCell> take_second_chances();
 
