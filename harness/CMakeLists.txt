@@ -40,6 +40,7 @@ assay_script_test(EveryLinkInTheManualResolves 120 ${CMAKE_CURRENT_SOURCE_DIR}/e
 assay_script_test(OutputsEqualTheGoldenFiles 300 ${CMAKE_CURRENT_SOURCE_DIR}/e2e/golden_test.py $<TARGET_FILE:assay>)
 assay_script_test(TheLibrariesInstallWithTheirTools 600 ${libraries}/packages_test.py $<TARGET_FILE:assay>)
 assay_script_test(RankingCasesRefusesAnUnknownBug 60 ${CMAKE_CURRENT_SOURCE_DIR}/suite/calibrate/rank_cases_test.py $<TARGET_FILE:assay>)
+assay_script_test(ThePublishedBugsAreScored 120 ${CMAKE_CURRENT_SOURCE_DIR}/e2e/published/benchmark_test.py $<TARGET_FILE:assay>)
 foreach(preset dev asan fuzz)
   assay_script_test(PresetConfigures.${preset} 300 ${CMAKE_COMMAND} --fresh -S ${PROJECT_SOURCE_DIR} --preset ${preset}
                     -B ${CMAKE_CURRENT_BINARY_DIR}/presets/${preset})

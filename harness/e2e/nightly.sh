@@ -6,6 +6,7 @@ set -u
 root=$(CDPATH='' cd -- "$(dirname -- "$0")/../.." && pwd) || exit 255
 cd "$root" || exit 255
 bin=build/release/bin
+published=harness/e2e/published/benchmark.py
 failed=
 part() { # NAME COMMAND…
   name=$1
@@ -25,6 +26,18 @@ series = json.load(sys.stdin)
 counts = series["verdicts"]
 print(counts)
 sys.exit(series["exit_code"] not in (0, 4) or counts.get("valid", 0) <= 9 * counts.get("vacuous", 0))'
+}
+
+correct() { # STORE CERTIFY…: no false alarm, also with time for every test case
+  store=$1
+  shift
+  for seed in 1 2; do part "correct-$store-$seed" "$@" --seed $seed; done
+  part "correct-$store-in-full" "$@" --seed 3 --max-time 1h
+}
+
+certify_etcd() { # OPTION…: Debian sid's release, apart from its documented findings
+  options=$($published options etcd-sid) || return
+  ./assay certify $options --profile harness/e2e/testdata/etcd/profile.json --known-failures harness/e2e/testdata/etcd/known.json "$@"
 }
 
 [ $# -gt 0 ] || set -- tests series hosts certify calibrate fuzz systems verdicts findings
@@ -78,18 +91,14 @@ for group in "$@"; do
     verdicts)
       part oracle env ASSAY_ORACLE_SEEDS=1..2000 ./assay test -R 'VerdictOracle|PlanningProperties'
       part oracle-mutants harness/testing/oracle/mutants.py
-      for store in raft gokv postgres etcd; do
-        part "correct-$store" harness/e2e/outside_stores.sh "$store" 1 2
-        part "correct-$store-in-full" env ASSAY_MAX_TIME=1h harness/e2e/outside_stores.sh "$store" 3
-      done
-      part gokv-bugs harness/e2e/outside_stores.sh gokv-bugs $(seq 9)
+      correct raft ./assay certify --target raft
+      correct gokv harness/e2e/testdata/gokv/certify.sh correct
+      correct postgres ./assay certify --target postgres
+      correct etcd certify_etcd
+      part gokv-bugs harness/e2e/testdata/gokv/certify.sh bugs $(seq 9)
       ;;
     findings)
-      for finding in rabbitmq-new-queue etcd-failed-sync nats-slow-log-repair etcd-divergence etcd-early-expiry; do
-        # It ends at the first find. The rarest shows in 3 of 5 runs, which needs 11 by the rule of
-        # system/testing_races.h.
-        part "$finding" harness/e2e/outside_stores.sh "$finding" $(seq 11)
-      done
+      part findings $published aim rabbitmq-sid etcd-sid nats-sid
       ;;
     calibrate)
       # A little below the figure in the README: the rarest bugs depend on the seed and the machine.
