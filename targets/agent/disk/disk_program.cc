@@ -10,6 +10,7 @@
 
 #include <nlohmann/json.hpp>
 #include <sstream>
+#include <thread>
 
 #include "targets/agent/disk/faulty_disk.h"
 #include "targets/agent/disk/file_system.h"
@@ -178,6 +179,8 @@ class DiskCommands {
     std::string spared;
     std::getline(words, spared);
     const LostAtPowerOff lost = disk_.unsynced.lose(given, parse_spared_files(spared).value_or(std::vector<HarmedFiles>()));
+    // The kernel rounds that time up to its ticks.
+    if (lost.moved_directory) std::this_thread::sleep_for(std::chrono::milliseconds(to_ms(kDirectoryCacheTime) + 20));
     disk_.errors.lost_power();
     if (disk_.damage) disk_.damage->lost_power();
     disk_.sync_overlap = {};

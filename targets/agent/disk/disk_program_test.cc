@@ -457,6 +457,12 @@ TEST_F(DiskProgram, ADirectoryIsSyncedByItsDescriptor) {
   EXPECT_EQ(content(), "w/= w/seg=one");
 }
 
+TEST_F(DiskProgram, TheKernelForgetsADirectoryThatAPowerLossMoved) {
+  play("mkdir old;create old/a one;fsync old/a;rename old new;mkdir gone;read new/a");
+  ask("lose");
+  play("read new/a = ENOENT;read old/a;mkdir gone;create gone/b two");
+}
+
 TEST_F(DiskProgram, ASynchronousWriteSyncsOnlyItself) {
   play("create a " + std::string(8192, 'x') + ";fsync a;rewrite a LOST;append-sync a kept");
   ask("lose");

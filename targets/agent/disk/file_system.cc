@@ -71,11 +71,16 @@ struct stat visible_stat(fuse_req_t request, int fd) {
   return info;
 }
 
-// Its timeouts are zero, because a power loss changes the files behind the kernel's back.
+// Zero for a file, because faults change files behind the kernel's back.
+double cache_seconds(const struct stat& info) {
+  return S_ISDIR(info.st_mode) ? to_seconds(kDirectoryCacheTime) : 0;
+}
+
 fuse_entry_param remember(fuse_req_t request, Fd fd) {
   FuseState& state = state_of(request);
   fuse_entry_param entry{};
   entry.attr = visible_stat(request, fd.get());
+  entry.entry_timeout = entry.attr_timeout = cache_seconds(entry.attr);
   const FuseState::FileId id(entry.attr.st_dev, entry.attr.st_ino);
   const auto [number, fresh] = state.numbers.try_emplace(id, state.last_number + 1);
   if (fresh) state.inodes[++state.last_number] = {std::make_shared<Fd>(std::move(fd)), id};
@@ -111,7 +116,7 @@ void on_forget(fuse_req_t request, fuse_ino_t node, uint64_t lookups) {
 
 void on_getattr(fuse_req_t request, fuse_ino_t node, fuse_file_info* /*file*/) {
   const struct stat info = visible_stat(request, fd_at(request, node));
-  fuse_reply_attr(request, &info, 0);
+  fuse_reply_attr(request, &info, cache_seconds(info));
 }
 
 int set_attributes(FaultyDisk& disk, int fd, const struct stat& to, int which) {

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "checkers/base/error.h"
+#include "checkers/base/time.h"
 
 namespace assay::agent {
 
@@ -29,6 +30,10 @@ inline constexpr unsigned kWriteBackRequest = _IOW('A', 4, FileRange);
 
 // On any open file or directory of the mount, with the effect and the result of syncfs on it.
 inline constexpr unsigned kSyncFileSystemRequest = _IO('A', 3);
+
+// For so long the kernel may remember a directory, which saves two requests for each part of a
+// path. Whatever moves one behind its back must wait that out: asking it to forget could deadlock.
+inline constexpr Nanos kDirectoryCacheTime = milliseconds(100);
 
 class FileSystem {
  public:

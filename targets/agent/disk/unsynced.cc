@@ -403,6 +403,7 @@ LostAtPowerOff Unsynced::lose(std::optional<uint64_t> seed, const std::vector<Ha
                                : at->kind == Entry::kRemoved ? "removal of "
                                                              : "rename of " + at->from.label() + " to ";
     lost.changes.push_back(change + at->name.label() + " undone");
+    lost.moved_directory |= at->kind == Entry::kExchanged || S_ISDIR(stat_of_path(at->name.path()).st_mode);
     undo(*at);
     oldest = std::max<int64_t>(oldest, recent_seconds_.end() - std::ranges::lower_bound(recent_seconds_, at->position));
     ++lost.entries;

@@ -33,6 +33,7 @@ struct LostAtPowerOff {
   uint64_t bytes = 0;    // that were overwritten, appended or cut off, and are not any more
   uint64_t torn = 0;     // files that kept a part of what was not synced
   uint64_t entries = 0;  // that were undone
+  bool moved_directory = false;  // one of them
   uint64_t posix_only = 0;  // undone entries and steps of files that a journal would have kept
   int64_t age = 0;  // in seconds, above that of each lost change; 0: a failed sync has dropped some
   std::vector<std::string> changes;  // for people: "wal/1 lost 512 bytes", "creation of tmp undone"
