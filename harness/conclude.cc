@@ -26,13 +26,14 @@ namespace fs = std::filesystem;
 
 constexpr uintmax_t kDataBytesMax = 256 << 20;  // of all nodes' data folders, where they are kept
 
-uintmax_t bytes_below(const fs::path& folder) {
+// Many stores reserve far more for their logs than a run writes.
+uintmax_t bytes_after_trimming(const fs::path& folder) {
   uintmax_t bytes = 0;
   std::error_code error, ignored;
   // A lost agent can leave a dead mount behind, at which a range loop would throw.
   for (fs::recursive_directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error)) {
     if (entry->path().filename() == agent::kKeptCopyFolder) entry.disable_recursion_pending();  // it has its own limit
-    if (entry->is_regular_file(ignored)) bytes += entry->file_size(ignored);
+    if (fs::is_regular_file(entry->symlink_status(ignored))) bytes += agent::release_reserved_space(entry->path());
   }
   return bytes;
 }
@@ -74,7 +75,7 @@ void tell_github(const Report& report) {
 
 void keep_or_remove_data(const Plan& plan, const RunFolder& folder, bool wanted, Console& console) {
   const bool keep = wanted || plan.spec.keep_data;
-  if (keep && (plan.spec.keep_data || bytes_below(folder.file("nodes")) <= kDataBytesMax)) return;
+  if (keep && (plan.spec.keep_data || bytes_after_trimming(folder.file("nodes")) <= kDataBytesMax)) return;
   if (keep)
     console.note("the nodes' data folders are too large and are not kept (--keep-data keeps them)");
   for (const NodeInfo& node : plan.layout.nodes) {

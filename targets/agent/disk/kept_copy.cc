@@ -2,7 +2,10 @@
 
 #include <fcntl.h>
 #include <sys/sendfile.h>
+#include <sys/stat.h>
 #include <unistd.h>
+
+#include <cerrno>
 
 #include "targets/agent/fd.h"
 #include "targets/agent/files.h"
@@ -50,6 +53,22 @@ void keep_copy(const std::filesystem::path& from, const std::filesystem::path& t
                int64_t bytes_max) {
   (void)remove_tree(to);
   if (!kept_copy::copy_tree(from, to, bytes_max)) (void)remove_tree(to);
+}
+
+int64_t release_reserved_space(const std::filesystem::path& file) {
+  const Fd fd(::open(file.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK));
+  struct stat info {};
+  if (::lstat(file.c_str(), &info) != 0) return 0;
+  // Zeros that were only read count as data while they are cached.
+  ::posix_fadvise(fd.get(), 0, 0, POSIX_FADV_DONTNEED);
+  for (off_t hole = 0, data = 0; fd && (hole = ::lseek(fd.get(), data, SEEK_HOLE)) >= 0;) {
+    data = ::lseek(fd.get(), hole, SEEK_DATA);
+    if (data < 0 && errno != ENXIO) break;
+    if (data < 0) data = info.st_size;
+    ::fallocate(fd.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, hole, data - hole);
+  }
+  constexpr int64_t kBlock = 512;
+  return ::lstat(file.c_str(), &info) == 0 ? info.st_blocks * kBlock : 0;
 }
 
 }  // namespace assay::agent

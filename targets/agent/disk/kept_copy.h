@@ -14,4 +14,8 @@ inline constexpr const char* kKeptCopyFolder = "after-disk-fault";  // beside th
 void keep_copy(const std::filesystem::path& from, const std::filesystem::path& to,
                int64_t bytes_max = int64_t{32} << 20);
 
+// Frees the space that a stopped store has reserved in the file, and never written. Its content
+// stays. Returns the bytes that it then takes.
+int64_t release_reserved_space(const std::filesystem::path& file);
+
 }  // namespace assay::agent
