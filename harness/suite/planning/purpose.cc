@@ -86,11 +86,13 @@ Nanos expected_duration(const Plan& plan) {
       plan.spec.soak.value_or(std::max(plan.spec.time_limit, per_fault * faults) + aging);
   if (plan.is_simulated()) return load / kSimulatedSpeed;
   if (!plan.starts_nodes) return load;
+  const bool many_programs = plan.target->client_kind() == ClientKind::kProgramPerWorker;
+  const Nanos start = seconds(many_programs ? 8 : 2) + election * 2;
+  if (plan.faults.empty()) return start + load;
   // The recovery waits in vain for replicas that serve nothing.
   const bool idle_replicas =
       !claims.replica_reads && !claims.leader_only && plan.layout.nodes.size() > 1;
-  const bool many_programs = plan.target->client_kind() == ClientKind::kProgramPerWorker;
-  return load + seconds(many_programs ? 8 : 2) + election * 6 + seconds(idle_replicas ? 5 : 0);
+  return start + load + election * 4 + seconds(idle_replicas ? 5 : 0);
 }
 
 }  // namespace assay
