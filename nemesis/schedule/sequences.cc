@@ -245,6 +245,61 @@ void lagging_follower_leads(Steps& s) {
   });
 }
 
+void miss_some_writes(Steps& s) {
+  s.rng().chance(1, 4) ? fall_behind(s) : s.await_writes(s.rng().chance(1, 2) ? 2 : 30);
+}
+
+// One of the nodes that are `away` returns, and becomes the only member of the next majority that
+// has the latest writes. It must lead, and the others learn from it what it has just learned.
+void hand_over(Steps& s, NodeSet away, int turns) {
+  s.rng().shuffle(away);
+  const int heir = away.back();
+  away.pop_back();
+  const NodeSet stale = plus(away, s.pick(1, plus(away, {heir, s.leader()})));
+  const NodeSet kept = plus(stale, {heir});
+  s.isolate(stale);
+  if (s.means().can_crash() && s.rng().chance(1, 3)) {
+    s.hold_up_to(s.tick() / 2);
+    s.stop(s.crash({heir}));
+  }
+  s.await_serving({heir});
+  miss_some_writes(s);
+  s.await_leader(s.all_but(stale));
+  s.then([heir, kept, turns](Steps& next) {
+    const NodeSet gone = next.leader() == heir || next.leader() < 0
+                             ? next.pick(next.minority(), kept)
+                             : minority_with(next, next.leader(), kept);
+    next.isolate(gone);
+    next.aim_reads(kept);
+    miss_some_writes(next);
+    next.aim_reads({});
+    next.await_leader(next.all_but(gone));
+    if (turns > 1) next.then([gone, turns](Steps& last) { hand_over(last, gone, turns - 1); });
+  });
+}
+
+void changing_quorums(Steps& s) {
+  const NodeSet away = s.pick(s.minority(), s.rng().chance(1, 2) ? NodeSet{s.leader()} : NodeSet());
+  s.isolate(away);
+  miss_some_writes(s);
+  s.await_leader(s.all_but(away));
+  s.then(
+      [away](Steps& next) { hand_over(next, away, static_cast<int>(next.rng().between(1, 3))); });
+}
+
+// Stores take seconds to give a node up, and only then change their ways.
+void long_absence(Steps& s) {
+  constexpr Nanos kAbsence = seconds(15);
+  const NodeSet away = s.pick(1, {s.leader()});
+  if (s.means().can_crash() && s.rng().chance(1, 2)) {
+    s.crash(away);
+  } else {
+    s.isolate(away);
+  }
+  s.hold(kAbsence);
+  s.await_writes(10);
+}
+
 // After a crash, `member` is the only node of the new majority that had the latest writes.
 void crash_and_rely_on(Steps& s, int member, const NodeSet& stale) {
   s.load(LoadLevel::kBurst);
@@ -738,6 +793,17 @@ const std::vector<FaultSequence>& all_sequences() {
        "(runs only if named)",
        {kLeader, kPartition, kDiskError, kPowerLoss},
        failed_sync_in_quorum,
+       true},
+      {"changing-quorums",
+       "a node that was away catches up, must lead, and brings the others up to date, up to three "
+       "times (runs only if named)",
+       {kLeader, kPartition},
+       changing_quorums,
+       true},
+      {"long-absence",
+       "a follower is away for 15 s, and writes must succeed to the end (runs only if named)",
+       {kLeader, kPartition},
+       long_absence,
        true},
   };
   return sequences;

@@ -212,12 +212,14 @@ TEST_F(PlanSuiteTest, EveryKindOfStoreCanReachValid) {
     if (cell.control_for) continue;
     cases[cell.cell.spec.workload] += !cell.name.ends_with(".plain") && !cell.cell.spec.fill;
     EXPECT_EQ(blank_record(cell).faults == "none",
-              cell.name == "peak-load" || cell.name == "large-lists")
+              cell.name.starts_with("peak-") || cell.name == "large-lists")
         << cell.cell.id;
   }
   EXPECT_GT(cases["list-append"], std::max(cases["churn"], cases["register"]));
   EXPECT_THAT(sql.inventory.exclusions(),
               testing::Contains("test case short-terms: none of its faults is possible"));
+  EXPECT_THAT(sql.inventory.exclusions(),
+              testing::Contains("test case changing-quorums: none of its scenarios is possible"));
   EXPECT_THAT(sql.inventory.exclusions(),
               testing::Contains("test case five-nodes: it adds nothing on one node"));
   EXPECT_FALSE(sql.obligations.claims(Guarantee::kNoSplitBrain));

@@ -44,13 +44,21 @@ FittedCase fitted_case(const ProfileCase& entry, const Profile& profile, const T
                                   asked.rate == profile.defaults.rate;
   const bool lost_nodes = (fitted.nodes == 1 || (has_groups && is_only_about_size)) &&
                           asked.nodes > 1 && asked.nodes != profile.defaults.nodes;
+  const auto is_special = [](const std::string& name) {
+    const FaultSequence* sequence = find_sequence(name);
+    return sequence != nullptr && sequence->on_request;
+  };
+  const bool lost_scenarios = effective.sequences->empty() && asked.sequences &&
+                              !asked.sequences->empty() &&
+                              std::ranges::all_of(*asked.sequences, is_special);
   FittedCase one{.name = entry.name,
                  .workload = fitted.workload,
                  .asked = signature_of(asked),
                  .fitted = signature_of(effective),
-                 .emptied = (lost_faults || lost_nodes) && fitted.script.is_null() &&
-                            std::ranges::none_of(asked.set, is_kept) && effective.roles.empty() &&
-                            effective.value_bytes == 0,
+                 .emptied = (lost_faults || lost_nodes || lost_scenarios) &&
+                            fitted.script.is_null() && std::ranges::none_of(asked.set, is_kept) &&
+                            effective.roles.empty() && effective.value_bytes == 0,
+                 .lost_scenarios = lost_scenarios,
                  .paired = paired,
                  .has_groups = has_groups,
                  .all_partitions = effective.all_partitions};
@@ -77,9 +85,10 @@ std::vector<std::string> redundancies(const std::vector<FittedCase>& cases) {
         for (const std::string& fault : other->faults) new_faults.erase(fault);
         new_partitions &= !other->all_partitions;
         if (emptied && !new_workload && !new_partitions && new_faults.empty()) {
-          reasons[i] = one.faults.empty() ? "none of its faults is possible"
-                       : one.has_groups   ? "groups have fixed sizes"
-                                          : "it adds nothing on one node";
+          reasons[i] = one.faults.empty()   ? "none of its faults is possible"
+                       : one.lost_scenarios ? "none of its scenarios is possible"
+                       : one.has_groups     ? "groups have fixed sizes"
+                                            : "it adds nothing on one node";
         } else if (other->fitted == one.fitted && other->asked != one.asked) {
           reasons[i] = "it would equal " + other->name;
         }

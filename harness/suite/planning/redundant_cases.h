@@ -17,10 +17,11 @@ struct FittedCase {
   std::string asked;   // equal for cases that the profile itself repeats
   std::string fitted;  // equal for cases that differ only in their seed and length
   std::set<std::string> faults;
-  // It has lost all its faults, or it is about the size of a cluster and has one node or groups.
-  // It sets no option either.
+  // It has lost all its faults, or its scenarios, or it is about the size of a cluster and has one
+  // node or groups. It sets no option either.
   bool emptied = false;
-  bool paired = false;  // it also runs with other kinds of token
+  bool lost_scenarios = false;  // it is about some that run only if named, and none is possible
+  bool paired = false;          // it also runs with other kinds of token
   bool has_groups = false;
   bool all_partitions = false;
 };
