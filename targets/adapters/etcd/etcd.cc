@@ -51,7 +51,9 @@ constexpr std::pair<std::string_view, std::string_view> kFindings[] = {
     {"[signal SIG", "panic"},
     {"data inconsistency", "corruption"},
     {"CORRUPT", "corruption"},
-    {"crc mismatch", "corruption"},
+    // Not that of a snapshot: a crash can tear one, and etcd then uses the one before.
+    {"wal: crc mismatch", "corruption"},
+    {"walpb: crc mismatch", "corruption"},
     {"hash mismatch", "corruption"},
     {R"("level":"fatal")", "fatal"},
 };

@@ -258,6 +258,7 @@ TEST_F(EtcdTarget, LinesOfABrokenServerAreFindings) {
       {R"({"level":"info","msg":"starting an etcd server","initial-corrupt-check":false,)"
        R"("corrupt-check-time-interval":"0s"})",
        ""},
+      {R"({"level":"warn","msg":"failed to read a snap file","error":"snap: crc mismatch"})", ""},
       {R"({"level":"warn","msg":"apply request took too long"})", ""},
       {R"({"level":"warn","msg":"prober detected unhealthy status"})", ""},
       {R"({"level":"info","msg":"closed etcd server"})", ""},
