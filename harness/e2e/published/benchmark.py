@@ -99,9 +99,12 @@ def main() -> int:
                         help="score: certify the affected releases; fixed: the fixed ones; aim: "
                         "show each bug by its aimed run; options: print a release's options")
     parser.add_argument("names", nargs="*", help="only these bugs, or those of these releases")
-    parser.add_argument("--seeds", type=int, nargs="+", default=[1, 2, 3])
-    parser.add_argument("--assay", type=Path, default=REPOSITORY / "build/release/bin/assay")
-    parser.add_argument("--work", type=Path, default=REPOSITORY / "build/published")
+    parser.add_argument("--seeds", type=int, nargs="+", default=[1, 2, 3],
+                        help="of the certificates (default: 1 2 3)")
+    parser.add_argument("--assay", type=Path, default=REPOSITORY / "build/release/bin/assay",
+                        help="the program to score")
+    parser.add_argument("--work", type=Path, default=REPOSITORY / "build/published",
+                        help="the folder for releases and results")
     asked = parser.parse_args()
     bench = Bench(asked.assay.resolve(), asked.work.resolve())
     if not bench.assay.is_file():
@@ -110,8 +113,10 @@ def main() -> int:
     if asked.command != "options":
         known += [bug.name for bug in read_bugs()]
     if unknown := [name for name in asked.names if name not in known]:
-        stop(254, f"expected one of {', '.join(known)}, found {unknown[0]}")
+        stop(254, f"expected a name of bugs.json or releases.json, found {unknown[0]}")
     if asked.command == "options":
+        if not asked.names:
+            stop(254, "options: expected a release, found none")
         print(*(option for name in asked.names for option in bench.options(name)))
         return 0
 
@@ -119,7 +124,8 @@ def main() -> int:
             if (bug.fixed or asked.command == "aim")
             and (not asked.names or {bug.name, bug.affected} & {*asked.names})]
     if not bugs:
-        stop(254, f"expected bugs to {asked.command}, found none for {', '.join(asked.names)}")
+        stop(254, f"{asked.command}: expected bugs of bugs.json or their affected releases, "
+             f"found {', '.join(asked.names)}")
     if asked.command == "aim":
         return 0 if all([aim(bench, bug) for bug in bugs]) else 1
     if asked.command == "fixed":
