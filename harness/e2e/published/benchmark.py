@@ -35,11 +35,16 @@ class Bench:
         return read_releases()[release].fetch(self.work / "releases")
 
     def call(self, *arguments: str) -> str:
-        done = subprocess.run([self.assay, *arguments], cwd=REPOSITORY, text=True,
-                              stdout=subprocess.PIPE)
-        if done.returncode not in VERDICT_CODES:
-            stop(255, f"assay {' '.join(arguments)}: exit code {done.returncode}")
-        return done.stdout
+        child = subprocess.Popen([self.assay, *arguments], cwd=REPOSITORY, text=True,
+                                 stdout=subprocess.PIPE)
+        try:
+            output, _ = child.communicate()
+        except KeyboardInterrupt:
+            child.communicate()  # it got the signal too, and must heal its faults and record
+            raise
+        if child.returncode not in VERDICT_CODES:
+            stop(255, f"assay {' '.join(arguments)}: exit code {child.returncode}")
+        return output
 
     def aimed_run(self, bug: Bug, release: str, seed: int) -> Run:
         result = json.loads(self.call("run", *bug.aimed, *self.options(release), f"--seed={seed}",
