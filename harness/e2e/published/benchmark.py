@@ -7,6 +7,7 @@ arguments; 255 a release or a run could not be had. See docs/internals/measureme
 import argparse
 import hashlib
 import json
+import signal
 import subprocess
 import sys
 from dataclasses import dataclass
@@ -40,6 +41,7 @@ class Bench:
         try:
             output, _ = child.communicate()
         except KeyboardInterrupt:
+            signal.signal(signal.SIGINT, signal.SIG_IGN)
             child.communicate()  # it got the signal too, and must heal its faults and record
             raise
         if child.returncode not in VERDICT_CODES:
