@@ -41,9 +41,22 @@ std::string how(const NodeExit& exit) {
                          : "code " + std::to_string(exit.code);
 }
 
+// Empty unless the line is JSON with such a text.
+std::string member_of_line(std::string_view line, const std::string& name) {
+  if (!line.starts_with('{')) return "";
+  if (const auto json = parse_json(line, ""); json && json->is_object())
+    return std::string(json->text_or(name.c_str(), ""));
+  // The history cuts a long line short, such as one with a stack trace.
+  const std::string opening = '"' + name + R"(":")";
+  const size_t at = line.find(opening);
+  if (at == std::string_view::npos) return "";
+  line.remove_prefix(at + opening.size());
+  return std::string(line.substr(0, line.find('"')));
+}
+
 std::string said(const LogLine& log) {
   return std::string(log.node.text()) + " logged at " + format_point(log.time) + ": " +
-         log_message(log.line);
+         log_message_and_error(log.line);
 }
 
 std::string logged(const LogLine& log) {
@@ -282,15 +295,14 @@ class NodeExits : public Checker {
 }  // namespace
 
 std::string log_message(std::string_view line) {
-  if (!line.starts_with('{')) return std::string(line);
-  if (const auto json = parse_json(line, ""); json && json->is_object())
-    return std::string(json->text_or("msg", json->text_or("message", line)));
-  // The history cuts a long line short, such as one with a stack trace.
-  constexpr std::string_view kMessage = R"("msg":")";
-  const size_t at = line.find(kMessage);
-  if (at == std::string_view::npos) return std::string(line);
-  line.remove_prefix(at + kMessage.size());
-  return std::string(line.substr(0, line.find('"')));
+  for (const char* name : {"msg", "message"})
+    if (std::string message = member_of_line(line, name); !message.empty()) return message;
+  return std::string(line);
+}
+
+std::string log_message_and_error(std::string_view line) {
+  const std::string error = member_of_line(line, "error"), message = log_message(line);
+  return error.empty() || message == line ? message : message + ": " + error;
 }
 
 bool is_fatal_finding(const History& history, const std::vector<FaultInterval>& faults,

@@ -15,5 +15,7 @@ bool is_fatal_finding(const History& history, const std::vector<FaultInterval>& 
 
 // Of a line in JSON only its message, without its stack; any other line as it is.
 std::string log_message(std::string_view line);
+// For people. The error often says why, but varies too much for a fingerprint.
+std::string log_message_and_error(std::string_view line);
 
 }  // namespace assay

@@ -47,6 +47,12 @@ TEST(NodeExits, ALineOfJsonIsShownByItsMessage) {
   }
 }
 
+TEST(NodeExits, ALineOfJsonKeepsItsError) {
+  const Verdict verdict = judge_exits(
+      R"(observer info log {"node":"n2","line":"{\"msg\":\"no start\",\"error\":\"bad log\"}","finding":"panic"} time=13s)");
+  EXPECT_THAT(verdict.reason, testing::EndsWith("n2 logged at 13.0 s: no start: bad log"));
+}
+
 TEST(NodeExits, ASlowShutdownIsExplainedByTheFatalLineOfTheSameProcess) {
   const auto reason_of = [](const std::string& finding, const std::string& between) {
     return judge_exits(R"(observer info log {"node":"n2","line":"BOOT FAILED","finding":")" + finding +

@@ -138,7 +138,7 @@ Rows crash_rows(const Report& report) {
   const bool has_message = message != log->lines.end();
   for (auto line = has_message ? message : message - std::min<ptrdiff_t>(std::ssize(log->lines), 2);
        line != log->lines.end() && lines.size() < 2; ++line)
-    lines.push_back(shortened(log_message(line->text), kQuotedMax));
+    lines.push_back(shortened(log_message_and_error(line->text), kQuotedMax));
   std::erase(lines, "");
   add_rows(rows, has_message ? "it logged" : "last logged", lines);
   if (const std::string part = lines.empty() ? "" : story::constant_part(lines.back());
