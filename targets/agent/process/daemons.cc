@@ -33,6 +33,17 @@ std::vector<pid_t> processes_in(const std::vector<ThreadState>& threads) {
   return processes;
 }
 
+// Stops a group and all that `family` finds, before a kill: the children of the dead cannot be found.
+std::vector<pid_t> stop_all(pid_t group, const std::function<std::vector<pid_t>()>& family) {
+  // A signal to the group also reaches a child whose fork is under way, before it can leave.
+  if (group != kNoGroup) send_signal(group, SIGSTOP, SignalScope::kGroup);
+  std::set<pid_t> stopped;
+  for (bool has_grown = true; std::exchange(has_grown, false);)
+    for (const pid_t process : family())
+      if (stopped.insert(process).second) has_grown |= send_signal(process, SIGSTOP);
+  return {stopped.begin(), stopped.end()};
+}
+
 // Stops a group, as a condition to be asked again and again: holds once two looks in a row saw
 // every thread stopped, and none of them had left a processor in between, so that it neither runs
 // nor has run. A signal may hit a process between vfork and exec: its parent then sleeps in the
@@ -75,14 +86,12 @@ Daemons::DaemonPtr Daemons::find(const std::string& name) const {
 
 void Daemons::send(Daemon& daemon, int signal) const {
   if (options_.skip_signals || daemon.group_gone) return;
-  // Before a kill the group only stops, because the children of the dead cannot be found.
-  send_signal(daemon.group, signal == SIGKILL ? SIGSTOP : signal, SignalScope::kGroup);
-  for (const pid_t process : family_of_group(daemon.group)) {
-    if (::getpgid(process) == daemon.group) continue;
-    send_signal(process, signal);
-    if (signal == SIGKILL) daemon.dying.push_back(process);
-  }
-  if (signal == SIGKILL) send_signal(daemon.group, SIGKILL, SignalScope::kGroup);
+  const auto family = [&daemon] { return family_of_group(daemon.group); };
+  if (signal == SIGKILL)
+    std::ranges::copy(stop_all(daemon.group, family), std::back_inserter(daemon.dying));
+  send_signal(daemon.group, signal, SignalScope::kGroup);
+  for (const pid_t process : signal == SIGKILL ? daemon.dying : family())
+    if (::getpgid(process) != daemon.group) send_signal(process, signal);
 }
 
 bool Daemons::gone(Daemon& daemon) const {
@@ -248,14 +257,8 @@ std::vector<pid_t> Daemons::tree(const std::string& name) const {
 
 std::vector<pid_t> Daemons::stop_tree(const std::string& name) const {
   if (options_.skip_signals) return tree(name);
-  // A signal to the group also reaches a child whose fork is under way, before it can leave.
-  if (const DaemonPtr daemon = find(name); daemon && !daemon->group_gone)
-    send_signal(daemon->group, SIGSTOP, SignalScope::kGroup);
-  std::set<pid_t> stopped;
-  for (bool has_grown = true; std::exchange(has_grown, false);)
-    for (const pid_t process : tree(name))
-      if (stopped.insert(process).second) has_grown |= send_signal(process, SIGSTOP);
-  return {stopped.begin(), stopped.end()};
+  const DaemonPtr daemon = find(name);
+  return stop_all(daemon && !daemon->group_gone ? daemon->group : kNoGroup, [&] { return tree(name); });
 }
 
 pid_t Daemons::leader(const std::string& name) const {
