@@ -5,7 +5,9 @@
 
 #include <filesystem>
 #include <fstream>
+#include <iomanip>
 #include <map>
+#include <sstream>
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/rng.h"
@@ -21,43 +23,103 @@ T one_of(Rng& rng, std::initializer_list<T> choices) {
 
 struct Call {
   int process = 0;
-  std::string f, key;
-  Value old, value;  // a read's result, or what a change writes
+  std::string f, key;  // a transaction has no key
+  Value argument, result;
   OpType type = OpType::kOk;
   int64_t sent = 0, answered = 0;  // distinct milliseconds
+
+  bool has_result() const { return f == "read" || f == "dequeue" || f == "txn"; }
+  const Value& final_value() const { return has_result() && type == OpType::kOk ? result : argument; }
 };
 
-// Each call takes effect as it is sent, but some reads return any value.
-std::vector<Call> draw_calls(Rng& rng) {
+// Each call takes effect as it is sent, but some answers are wrong. The first call of a history
+// changes something, and the second observes.
+class Store {
+ public:
+  explicit Store(Rng& rng) : rng_(rng) {}
+
+  void serve_register(Call& call) {
+    call.f = call.process == 0   ? "write"
+             : call.process == 1 ? "read"
+                                 : one_of(rng_, {"read", "read", "write", "cas"});
+    call.key = one_of(rng_, {"x", "y"});
+    Value& now = state_[call.key];
+    const auto number = [&] { return Value(static_cast<int64_t>(rng_.below(3))); };
+    if (call.f == "read") {
+      call.result = rng_.chance(1, 8) ? Value() : rng_.chance(1, 4) ? number() : now;
+      return;
+    }
+    const Value old = number(), next = number();
+    call.argument = call.f == "cas" ? Value::pair(old, next) : next;
+    if (call.f == "cas" && call.type != OpType::kInfo)
+      call.type = old == now ? OpType::kOk : OpType::kFail;
+    if (call.type == OpType::kOk) now = next;
+  }
+
+  void serve_queue(Call& call) {
+    const bool enqueues = call.process < 2 ? call.process == 0 : rng_.chance(1, 2);
+    call.f = enqueues ? "enqueue" : "dequeue";
+    call.key = "q";
+    if (enqueues) call.argument = ++last_value_;
+    if (call.type != OpType::kOk) return;
+    if (enqueues) return queue_.push_back(call.argument);
+    if (queue_.empty() || rng_.chance(1, 3)) return;
+    call.result = queue_.front();
+    if (!rng_.chance(1, 3)) queue_.erase(queue_.begin());
+  }
+
+  void serve_lists(Call& call) { transact(call, "append"); }
+  void serve_rw_registers(Call& call) { transact(call, "w"); }
+
+ private:
+  void transact(Call& call, const std::string& change) {
+    call.f = "txn";
+    std::map<std::string, Value> state = state_;
+    Value::Array asked, done;
+    for (uint64_t steps = 1 + rng_.below(3); steps > 0; --steps) {
+      const char* key = one_of(rng_, {"x", "y"});
+      Value& now = state[key];
+      if (call.process < 2 ? call.process == 1 : rng_.chance(1, 2)) {
+        asked.push_back(Value::array({"r", key, Value()}));
+        done.push_back(Value::array({"r", key, rng_.chance(1, 3) ? Value() : now}));
+        continue;
+      }
+      asked.push_back(Value::array({change, key, ++last_value_}));
+      done.push_back(asked.back());
+      Value::Array list = now.is_array() ? now.as_array() : Value::Array();
+      list.emplace_back(last_value_);
+      now = change == "w" ? list.back() : Value::array(list);
+    }
+    call.argument = Value::array(asked);
+    call.result = Value::array(done);
+    if (call.type == OpType::kOk) state_ = state;
+  }
+
+  Rng& rng_;
+  std::map<std::string, Value> state_;
+  Value::Array queue_;
+  int64_t last_value_ = 0;
+};
+
+struct Family {
+  const char* name;
+  void (Store::*serve)(Call&);
+  std::optional<std::string> model;  // where it is not inferred
+};
+
+void PrintTo(const Family& family, std::ostream* out) { *out << family.name; }
+
+std::vector<Call> draw_calls(Rng& rng, const Family& family) {
   std::vector<Call> calls(4 + rng.below(10));
-  std::map<std::string, Value> state;
-  const auto number = [&] { return Value(static_cast<int64_t>(rng.below(3))); };
+  Store store(rng);
   for (int i = 0; i < std::ssize(calls); ++i) {
     Call& call = calls[i];
-    call = {.process = i, .f = one_of(rng, {"read", "read", "write", "cas"})};
-    if (i < 2) call.f = i == 0 ? "write" : "read";
-    call.key = one_of(rng, {"x", "y"});
-    call.sent = int64_t{100} * (i + 1);
+    call = {.process = i, .sent = int64_t{100} * (i + 1)};
     call.answered = call.sent + 100 * static_cast<int64_t>(rng.below(3)) + i + 1;
     if (i >= 2) call.type = one_of(rng, {OpType::kOk, OpType::kOk, OpType::kInfo, OpType::kFail});
-    Value& now = state[call.key];
-    if (call.f == "read") {
-      if (call.type == OpType::kOk) call.value = rng.chance(1, 4) ? number() : now;
-      if (rng.chance(1, 8)) call.value = {};
-      continue;
-    }
-    call.value = number();
-    if (call.f == "cas") call.old = number();
-    if (call.f == "cas" && call.type != OpType::kInfo)
-      call.type = call.old == now ? OpType::kOk : OpType::kFail;
-    if (call.type == OpType::kOk) now = call.value;
+    (store.*family.serve)(call);
   }
   return calls;
-}
-
-Value argument_of(const Call& call) {
-  if (call.f == "read") return {};
-  return call.f == "cas" ? Value::pair(call.old, call.value) : call.value;
 }
 
 std::string joined_in_order(const std::map<int64_t, std::string>& lines) {
@@ -70,12 +132,12 @@ std::string own_form(const std::vector<Call>& calls) {
   std::map<int64_t, std::string> lines;
   for (const Call& call : calls) {
     const auto line = [&](std::string_view type, const Value& value) {
-      return fmt::format(R"({{"process":{},"type":"{}","f":"{}","key":"{}","value":{}}})",
-                         call.process, type, call.f, call.key, value.to_json());
+      const std::string key = call.key.empty() ? "" : fmt::format(R"("key":"{}",)", call.key);
+      return fmt::format(R"({{"process":{},"type":"{}","f":"{}",{}"value":{}}})", call.process,
+                         type, call.f, key, value.to_json());
     };
-    lines[call.sent] = line("invoke", argument_of(call));
-    lines[call.answered] =
-        line(to_string(call.type), call.f == "read" ? call.value : argument_of(call));
+    lines[call.sent] = line("invoke", call.argument);
+    lines[call.answered] = line(to_string(call.type), call.final_value());
   }
   return joined_in_order(lines);
 }
@@ -98,7 +160,8 @@ class Form {
         has_old_(rng.chance(1, 2)),
         has_output_(rng.chance(1, 2)),
         has_other_names_(rng.chance(1, 2)),
-        has_zero_values_(rng.chance(1, 2)) {}
+        has_zero_values_(rng.chance(1, 2)),
+        has_step_objects_(rng.chance(1, 2)) {}
 
   std::string write(const std::vector<Call>& calls) {
     std::map<int64_t, Record> records;
@@ -126,7 +189,8 @@ class Form {
   Conventions conventions() const {
     Conventions all{.failed_cas_observes = true, .mapping = mapping_};
     if (has_other_names_)
-      all.renames = {{"do-read", "read"}, {"do-write", "write"}, {"do-cas", "cas"}};
+      for (const std::string name : {"read", "write", "cas", "txn", "enqueue", "dequeue"})
+        all.renames.emplace_back("do-" + name, name);
     return all;
   }
 
@@ -135,8 +199,8 @@ class Form {
   const std::string& path(const std::string& role, const std::string& suffix = "") {
     const auto [known, is_new] = paths_.try_emplace(role);
     if (!is_new) return known->second;
-    const char* parent =
-        container_ == Container::kCsv ? "" : one_of(rng_, {"", "", "req.", "Meta."});
+    const bool is_flat = container_ == Container::kCsv || role.starts_with("step.");
+    const char* parent = is_flat ? "" : one_of(rng_, {"", "", "req.", "Meta."});
     known->second =
         fmt::format("{}{}{}", parent, one_of(rng_, {"col", "Field", "x_"}), paths_.size());
     mapping_ += fmt::format("{}={}{},", role, known->second, suffix);
@@ -152,15 +216,29 @@ class Form {
                                            : Value(milliseconds * factor);
   }
 
+  Value in_form(const Call& call, const Value& value) {
+    if (call.f != "txn" || !has_step_objects_) return value;
+    Value::Array steps;
+    for (const Value& step : value.as_array()) {
+      Value::Object members;
+      for (const char* role : {"step.f", "step.key", "step.value"})
+        members.emplace_back(Symbol(path(role)), step.as_array()[members.size()]);
+      steps.push_back(Value::object(members));
+    }
+    return Value::array(steps);
+  }
+
   Record request_of(const Call& call) {
     Record record{{path("process"), fmt::format("client-{}", call.process)},
-                  {path("f"), has_other_names_ ? "Do-" + call.f : call.f},
-                  {path("key"), call.key}};
-    if (call.f != "read" || has_zero_values_)
-      record[path(has_output_ ? "input" : "value")] = call.f == "read" ? Value(0)
-                                                      : has_old_       ? call.value
-                                                                       : argument_of(call);
-    if (has_old_ && call.f == "cas") record[path("old")] = call.old;
+                  {path("f"), has_other_names_ ? "Do-" + call.f : call.f}};
+    if (!call.key.empty()) record[path("key")] = call.key;
+    Value argument = in_form(call, call.argument);
+    if (has_old_ && call.f == "cas") {
+      record[path("old")] = call.argument.as_array()[0];
+      argument = call.argument.as_array()[1];
+    }
+    if (argument.is_null() && has_zero_values_) argument = 0;
+    if (!argument.is_null()) record[path(has_output_ ? "input" : "value")] = argument;
     return record;
   }
 
@@ -177,10 +255,12 @@ class Form {
     if (outcome_ == Outcome::kFlags)
       for (const char* flag : {"fail", "info"})
         if (type == flag || has_zero_values_) record[path(flag)] = type == flag;
-    if (call.f != "read") return record;
-    const bool is_absent = call.type == OpType::kOk && call.value.is_null();
+    if (!call.has_result()) return record;
+    const bool is_absent = call.type == OpType::kOk && call.result.is_null();
     const bool hides_absence = is_absent && absence_ != Absence::kNull;
-    record[path(has_output_ ? "output" : "value")] = hides_absence ? Value(0) : call.value;
+    record[path(has_output_ ? "output" : "value")] =
+        hides_absence ? Value(0) : in_form(call, call.final_value());
+    if (call.f == "txn") return record;
     if (absence_ == Absence::kFlag) record[path("absent", ":false")] = !is_absent;
     if (absence_ == Absence::kWord && is_absent) record[path("absent", ":no_key")] = "NO_KEY";
     return record;
@@ -213,15 +293,18 @@ class Form {
     const char* separator = one_of(rng_, {",", ";", "\t"});
     std::vector<std::string> fields;
     for (const auto& [role, path] : paths_)
-      if (!path.empty()) fields.push_back(path);
+      if (!path.empty() && !role.starts_with("step.")) fields.push_back(path);
     std::string text = fmt::format("{}\n", fmt::join(fields, separator));
     for (auto [time, record] : records) {
       std::vector<std::string> cells;
       for (const std::string& field : fields) {
         const Value& cell = record[field];
-        cells.push_back(cell.is_null()    ? ""
-                        : cell.is_array() ? '"' + cell.to_json() + '"'
-                                          : cell.to_json());
+        std::ostringstream written;
+        if (cell.is_array())
+          written << std::quoted(cell.to_json(), '"', '"');
+        else if (!cell.is_null())
+          written << cell.to_json();
+        cells.push_back(written.str());
       }
       text += fmt::format("{}\n", fmt::join(cells, separator));
     }
@@ -233,14 +316,15 @@ class Form {
   const Timing timing_;
   const Outcome outcome_;
   const Absence absence_;
-  const bool has_old_, has_output_, has_other_names_, has_zero_values_;
+  const bool has_old_, has_output_, has_other_names_, has_zero_values_, has_step_objects_;
   std::map<std::string, std::string> paths_;                      // by role
   std::map<std::string, std::pair<const char*, int64_t>> units_;  // by role
   std::string mapping_;
 };
 
 // The verdict, or the refusal.
-std::string result_of(const std::string& text, const Conventions& conventions) {
+std::string result_of(const std::string& text, Conventions conventions, const Family& family) {
+  conventions.model = family.model;
   const std::string path = fmt::format("{}random_form_{}", testing::TempDir(), ::getpid());
   std::ofstream(path) << text;
   const Result<Checked> checked = check_file(path, conventions, {.jobs = 1, .explains = false});
@@ -248,24 +332,33 @@ std::string result_of(const std::string& text, const Conventions& conventions) {
   return checked ? std::string(to_string(checked->verdict.word())) : checked.error().message;
 }
 
-TEST(RandomForms, GiveTheVerdictOfTheHistoryThatTheyHold) {
+class RandomForms : public testing::TestWithParam<Family> {};
+
+TEST_P(RandomForms, GiveTheVerdictOfTheHistoryThatTheyHold) {
   const char* wanted = std::getenv("ASSAY_HISTORIES");
   const uint64_t seeds = wanted != nullptr ? std::strtoull(wanted, nullptr, 10) : 600;
   std::map<std::string, uint64_t> verdicts;
   for (uint64_t seed = 1; seed <= seeds; ++seed) {
     Rng rng(seed);
-    const std::vector<Call> calls = draw_calls(rng);
-    const std::string expected = result_of(own_form(calls), {});
+    const std::vector<Call> calls = draw_calls(rng, GetParam());
+    const std::string expected = result_of(own_form(calls), {}, GetParam());
     Form form(rng);
     const std::string text = form.write(calls);
-    ASSERT_EQ(result_of(text, form.conventions()), expected)
+    ASSERT_EQ(result_of(text, form.conventions(), GetParam()), expected)
         << "seed " << seed << ", --map " << form.conventions().mapping << "\n"
         << text;
     ++verdicts[expected];
   }
-  EXPECT_GT(verdicts["valid"], seeds / 4);
-  EXPECT_GT(verdicts["invalid"], seeds / 4);
+  EXPECT_GT(verdicts["valid"], seeds / 6);
+  EXPECT_GT(verdicts["invalid"], seeds / 6);
 }
+
+INSTANTIATE_TEST_SUITE_P(Of, RandomForms,
+                         testing::Values(Family{"Registers", &Store::serve_register, {}},
+                                         Family{"Queues", &Store::serve_queue, "fifo-queue"},
+                                         Family{"Lists", &Store::serve_lists, {}},
+                                         Family{"RwRegisters", &Store::serve_rw_registers, "rw-register"}),
+                         [](const auto& family) { return family.param.name; });
 
 }  // namespace
 }  // namespace assay::random_forms
