@@ -87,7 +87,10 @@ class GeneralTeller {
     }
   }
   // What the story is about: of those that answer a question, the one invoked last; else the last.
+  // A witness that was not minimized has bystanders, so there it is the one whose answer ends it.
   Operation subject() const {
+    for (const uint32_t id : core_.ops)
+      if (!core_.minimal && history_[id].return_position() == core_.last) return history_[id];
     for (auto id = core_.ops.rbegin(); id != core_.ops.rend(); ++id) {
       const Operation operation = history_[*id];
       if (effect_of(operation) == CallEffect::kObserves) return operation;

@@ -2,6 +2,8 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/checker.h"
+#include "checkers/linearizable/generic/general_witness.h"
+#include "checkers/models/registry.h"
 #include "checkers/testing/test_history.h"
 
 namespace assay::linearizable {
@@ -30,6 +32,16 @@ TEST(WitnessTimes, TimesThatContradictTheLinesGiveNoNegativeInterval) {
           "0 invoke {0} x time=8ms\n0 ok {0} x 1\n1 invoke {1} x 1 time=1ms\n1 ok {1} x 1"})
       EXPECT_THAT(told_violation(fmt::format(fmt::runtime(script), read, write)),
                   testing::Not(testing::ContainsRegex(" -[0-9]")));
+}
+
+TEST(GeneralWitness, IsShortEvenIfWhatPrecedesItCostsMoreThanTheLimit) {
+  std::string script;
+  for (int i = 0; i < 2000; ++i) script += "0 invoke add s 1\n0 ok add s 1\n0 invoke remove s 1\n0 ok remove s 1\n";
+  const History history = history_of(script + "0 invoke read s\n0 ok read s [7]\n0 invoke add s 1\n0 ok add s 1");
+  const PartGroup group = group_by_part(history, set_model())[0];
+  const SearchResult found = general_search(prepare(history, set_model(), group), {});
+  const GeneralCore core = shrink(history, set_model(), group, found.event, {.work_max = 1000});
+  EXPECT_THAT(core.ops, testing::ElementsAre(4000));
 }
 
 }  // namespace

@@ -8,6 +8,7 @@ namespace {
 constexpr size_t kStatesTold = 3;
 constexpr size_t kStatesMax = 16;
 constexpr uint32_t kLookBack = 1000;  // events
+constexpr uint64_t kWorkPerEvent = 100;
 
 class GeneralShrinker {
  public:
@@ -22,11 +23,15 @@ class GeneralShrinker {
 
   GeneralCore run(uint32_t event) {
     const GeneralProblem full = prepare(history_, model_, group_);
+    // Finding the window takes passes through all that precedes it, which the limits do not bound.
+    const uint64_t passes = kWorkPerEvent * event;
+    work_left_ += passes;
     const uint32_t last = last_needed(full, event);
     GeneralCore core;
     core.last = position(full, last);
     const GeneralProblem prefix = until(core.last);
-    choose_start(prefix);
+    choose_start(prefix, limits_.work_max / 5 + passes);
+    work_left_ = std::min(work_left_, limits_.work_max);
     GeneralProblem window = from_event(prefix, start_);
     weaken_in_runs(window, out_of_budget_, [&](const std::vector<uint8_t>& marks) {
       auto weaker = weakened(window, marks);
@@ -77,8 +82,8 @@ class GeneralShrinker {
   }
 
   // The latest event from which on it is impossible, of few states; 0 where there is none.
-  void choose_start(const GeneralProblem& prefix) {
-    GeneralSearchOptions options = search_options(limits_.work_max / 5);
+  void choose_start(const GeneralProblem& prefix, uint64_t work_max) {
+    GeneralSearchOptions options = search_options(work_max);
     options.beam = 0;
     options.general.lost_states = false;  // knows of what comes later
     options.seen = &seen_;
