@@ -55,7 +55,7 @@ Result<void> operations_fit(const History& history, const Model& model) {
     const auto f = [&] { return std::string(operation.f().text()); };
     if (std::find(known.begin(), known.end(), operation.f()) == known.end()) {
       return history.error_at(operation, "the model " + std::string(model.name()) + " supports " +
-                                             listed(words) + ", not " + f());
+                                             listed(words) + ", not " + f() + "; --rename maps other names");
     }
     if (const std::string wrong = model.wrong(operation); !wrong.empty())
       return history.error_at(operation, f() + " " + wrong);

@@ -9,7 +9,9 @@
 #include <filesystem>
 #include <thread>
 
+#include "checkers/base/formatting.h"
 #include "checkers/check_model.h"
+#include "checkers/history/changed_lines.h"
 #include "checkers/history/header_member.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/own_calls.h"
@@ -62,38 +64,6 @@ void apply(const Conventions& conventions, History& history) {
   set_names("anomalies", conventions.anomalies);
   if (conventions.total_amount) set_header_member(header, "total", *conventions.total_amount);
   if (conventions.negative_balances) set_header_member(header, "negative_balances", true);
-}
-
-// The operations on one key, and everything that is not a client's.
-Result<History> only_key(const History& history, Symbol key) {
-  std::vector<std::pair<Position, Op>> lines;
-  HistoryBuilder builder;
-  builder.set_header(history.header());
-  builder.set_source(history.source());
-  builder.allow_decreasing_times();  // its warning is copied below
-  for (size_t i = 0; i < history.size(); ++i) {
-    const Operation operation = history[i];
-    if (operation.key() != key) continue;
-    lines.emplace_back(operation.invoke_position(), operation.invocation());
-    if (operation.return_position() != kOpen)
-      lines.emplace_back(operation.return_position(), operation.completion());
-  }
-  if (lines.empty())
-    return input_error("the history has no operation on the key \"" + std::string(key.text()) +
-                       "\"");
-  for (const NemesisOp& op : history.nemesis()) {
-    lines.emplace_back(op.invoke_position, op.invocation);
-    if (op.return_position != kOpen) lines.emplace_back(op.return_position, op.completion);
-  }
-  for (const Observation& observation : history.observations())
-    lines.emplace_back(observation.position, observation.op);
-  std::sort(lines.begin(), lines.end(),
-            [](const auto& a, const auto& b) { return a.first < b.first; });
-  for (const auto& [position, line] : lines) {
-    if (auto added = builder.add(line, history.place_of(position)); !added) return added.error();
-  }
-  for (const std::string& warning : history.warnings()) builder.warn(warning);
-  return builder.build();
 }
 
 // Names the file, where the error does not yet say which line of it.
@@ -187,6 +157,14 @@ std::vector<Doubt> doubts_about(const History& history, Safety safety, const std
   if (history.header().reading) {
     doubts = doubts_about_fields(history, safety, check_again);
     if (auto doubt = doubt_about_pairs(history, safety, check_again)) doubts.push_back(std::move(*doubt));
+    const FailureWords& words = history.header().reading->failure_words;
+    const auto add = [&](const std::string& entry, const std::string& present_option) {
+      doubts.push_back({fmt::format("--map {:.80?}", entry), present_option, std::bind_front(check_again, Rereading{entry})});
+    };
+    if (safety == Safety::kValid)
+      for (const auto& [entry, present] : words.absences) add(entry, fmt::format("--map {:.80?}", present));
+    if (safety == Safety::kInvalid && !conventions.failed_cas_observes)
+      for (const std::string& entry : words.errors) add(entry, "--failed-cas observe");
   }
   if (!conventions.key_field)
     std::ranges::move(doubts_about_input_keys(history, safety, budget), std::back_inserter(doubts));
@@ -274,7 +252,7 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
   if (!verdict) return about_file(checked.history, verdict.error());
   checked.verdict = std::move(*verdict);
   if (conventions.program != nullptr && conventions.program->failure()) return *conventions.program->failure();
-  if (auto sure = settle(doubts(checked.verdict.safety), checked.verdict.safety); !sure)
+  if (auto sure = settle(doubts(checked.verdict.safety), checked.verdict); !sure)
     return about_file(checked.history, sure.error());
   if (conventions.program != nullptr) {  // the conventions below are those of built-in models
     if (order_in_doubt) confirm_in_time_order(checked.history, conventions.checkers, budget, checked.verdict);

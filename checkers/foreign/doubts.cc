@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "checkers/base/formatting.h"
+#include "checkers/facts.h"
 #include "checkers/formats/record_mapping.h"
 #include "checkers/program/workload_program.h"
 
@@ -30,11 +31,15 @@ TriedReading try_reading(const Result<History>& history, Budget budget,
           verdict->safety == Safety::kUnknown};
 }
 
-Result<void> settle(const std::vector<Doubt>& doubts, Safety safety) {
-  const bool is_invalid = safety == Safety::kInvalid;
+Result<void> settle(const std::vector<Doubt>& doubts, Verdict& verdict) {
+  const bool is_invalid = verdict.safety == Safety::kInvalid;
   for (const Doubt& doubt : doubts) {
     const TriedReading other = doubt.check();
     const bool agrees = (other.safety == Safety::kInvalid) == is_invalid;
+    if (agrees && is_invalid && doubt.is_likely)
+      verdict.facts.emplace_back(fact::kConvention, fmt::format("this witness assumes {}; with {} the history is "
+                                                                "invalid too, but may have another",
+                                                                doubt.present_option, doubt.option));
     if (!other.ran_out && (agrees || other.safety == Safety::kUnknown)) continue;
     return input_error(fmt::format(
         "expected {} or {}, found a history that is {} with the first and {} with the second",

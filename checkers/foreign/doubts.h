@@ -25,11 +25,12 @@ struct Doubt {
   std::string option;          // chooses the other reading
   std::string present_option;  // confirms the one that was checked
   std::function<TriedReading()> check;
+  bool is_likely = false;  // the name of its field speaks for the other reading
 };
 
 // An input error that names both options, if some other reading contradicts `safety` or stays
-// undecided.
-Result<void> settle(const std::vector<Doubt>& doubts, Safety safety);
+// undecided. A verdict that is invalid in a likely reading too says so, because the witness may differ.
+Result<void> settle(const std::vector<Doubt>& doubts, Verdict& verdict);
 
 // Options with which the file is read and checked once more.
 struct Rereading {

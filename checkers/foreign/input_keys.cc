@@ -132,7 +132,8 @@ std::vector<Doubt> doubts_about_input_keys(const History& history, Safety safety
       if (model_looks_at(field, history, safety, budget)) return TriedReading{};
       return try_reading(keyed_by_field(history, std::string(field.text())), budget);
     };
-    doubts.push_back({fmt::format("--key-field {:.80}", field.text()), "--key-field none", check});
+    doubts.push_back({fmt::format("--key-field {:.80}", field.text()), "--key-field none", check,
+                      is_named_like_key(field)});
   }
   return doubts;
 }

@@ -143,6 +143,23 @@ void name_initial_value(const History& history, Verdict& verdict) {
       fmt::format("if keys begin with the value read, give {}", initial_alternative(seen).option));
 }
 
+// The key of a witness, if keys are judged apart and it is a small part of the history.
+std::optional<History> failing_key(const History& history, const Verdict& verdict) {
+  const Verdict* linearizable = verdict.find("linearizable");
+  if (linearizable == nullptr || linearizable->safety != Safety::kInvalid) return std::nullopt;
+  const std::optional<Witness>& witness = linearizable->worst()->witness;
+  if (!witness || witness->operations.empty()) return std::nullopt;
+  const Symbol key = history[witness->operations[0]].key();
+  size_t on_key = 0;
+  for (size_t id = 0; id < history.size(); ++id) {
+    if (history[id].key().empty()) return std::nullopt;  // a transaction may join keys
+    on_key += history[id].key() == key;
+  }
+  if (on_key > history.size() / 4) return std::nullopt;
+  Result<History> part = only_key(history, key);
+  return part ? std::optional(std::move(*part)) : std::nullopt;
+}
+
 bool found_no_key(Symbol name, OpType type, Symbol error) {
   return type == OpType::kFail && name == f::read && error.text() == "key-does-not-exist";
 }
@@ -278,16 +295,19 @@ void name_clearing_options(History& history, const std::vector<std::string>& che
   // Another initial value explains only a value that nobody wrote.
   if (txn_model_of(history) && verdict.find("isolation/garbage-read") == nullptr) return;
   const HistoryHeader original = history.header();
+  std::optional<History> key = failing_key(history, verdict);
   for (const std::vector<Alternative>& combination : combinations_of(alternatives_for(history))) {
     if (budget.exhausted()) return;
+    const auto word_of = [&](History& checked) {
+      for (const Alternative& alternative : combination) alternative.apply(checked.mutable_header());
+      const Word word = word_only(checked, checkers, budget);
+      checked.mutable_header() = original;
+      return word;
+    };
+    if (key && word_of(*key) == Word::kInvalid) continue;  // most options are ruled out here
+    if (const Word word = word_of(history); word != Word::kValid && word != Word::kVacuous) continue;
     std::vector<std::string> options;
-    for (const Alternative& alternative : combination) {
-      alternative.apply(history.mutable_header());
-      options.push_back(alternative.option);
-    }
-    const Word word = word_only(history, checkers, budget);
-    history.mutable_header() = original;
-    if (word != Word::kValid && word != Word::kVacuous) continue;
+    for (const Alternative& alternative : combination) options.push_back(alternative.option);
     // A convention is the likelier cause than a weaker level.
     std::erase_if(verdict.facts, [](const auto& known) { return known.first == fact::kValidWith; });
     verdict.facts.emplace_back(fact::kValidWith, fmt::format("{}", fmt::join(options, " ")));

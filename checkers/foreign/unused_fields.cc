@@ -157,7 +157,7 @@ std::vector<Doubt> doubts_about_fields(const History& history, Safety safety,
       doubts.push_back(
           {fmt::format("--map {:.80?}{}", other.entry, other.order ? " --order time" : ""),
            fmt::format("--map {:.80?}", fmt::format("ignore={}", field.text())),
-           std::bind_front(check_again, other)});
+           std::bind_front(check_again, other), is_named_like_key(field)});
   return doubts;
 }
 

@@ -328,6 +328,10 @@ std::optional<JsonError> ForeignFields::take_call(Call& call) {
   } else if (is_for_program() &&
              (record_[kInput].is_object() || record_.path_of(kInput) == "Input")) {
     call.name.f = kNameless;  // a structure can say which operation it is
+  } else if (const Value& list = record_[kValue]; list.is_array() && !list.as_array().empty() &&
+                                                  list.as_array()[0].is_object()) {
+    return JsonError{1, R"(the operation's name as "f", or a transaction's steps)",
+                     fmt::format("{:.100}; if that is a step, {}", list.as_array()[0].to_json(), kStepAdvice)};
   } else {
     return JsonError{1, R"(the operation's name as "f")", "none" + record_.advice()};
   }
@@ -365,7 +369,12 @@ std::optional<JsonError> ForeignFields::take_outcome(const Call& call, bool has_
   if (const TestedField* decided = conditions.deciding(can_find_nothing)) {
     const FieldRole said = decided->rule->role;
     type = said == kFail ? OpType::kFail : said == kInfo ? OpType::kInfo : OpType::kOk;
-    if (call.name.has_result && type != OpType::kOk) discarding_rule_ = decided->rule;
+    if (call.name.has_result && type != OpType::kOk) {
+      discarding_rule_ = decided->rule;
+      conditions.note_lost_read(*decided, failure_words_);
+    }
+    if (type == OpType::kFail && call.name.f == Value(f::cas))
+      conditions.note_cas_failure(*decided, failure_words_);
   } else if (const TestedField* other = conditions.unnamed_word(can_find_nothing);
              other != nullptr && !type && has_returned) {
     return JsonError{
@@ -379,6 +388,7 @@ std::optional<JsonError> ForeignFields::take_outcome(const Call& call, bool has_
   }
   if (!type && word.is_null() && !has_returned) type = OpType::kInfo;
   if (!type && word.is_null() && !is_set(record_[kError]) && !conditions.gives(kOk)) {
+    if (auto wrong = return_words_.note(record_, call.name.f)) return wrong;
     type = OpType::kOk;
     spelling.is_assumed_ok = assumes_outcomes_ = true;
   }
@@ -390,10 +400,9 @@ std::optional<JsonError> ForeignFields::take_outcome(const Call& call, bool has_
   }
   const FieldRole telling = word.is_null() ? kError : kType;
   const std::string_view path = record_.path_of(telling);
-  const std::string entry =
-      word == Value(false)
-          ? fmt::format("info={}:false", path)
-          : fmt::format("ok={0}:WORD,fail={0}:WORD,info={0}:WORD", path.empty() ? "FIELD" : path);
+  const std::string advice = word == Value(false)
+                                 ? record_.advice(fmt::format("info={}:false", path))
+                                 : outcome_advice(record_, path.empty() ? "FIELD" : path);
   return JsonError{
       1,
       fmt::format(R"x("ok", "fail" (had no effect) or "info" (may have had one) as {:?})x",
@@ -401,7 +410,7 @@ std::optional<JsonError> ForeignFields::take_outcome(const Call& call, bool has_
       (!word.is_null() ? word.to_json()
        : path.empty()  ? "none"
                        : "only an error") +
-          record_.advice(entry)};
+          advice};
 }
 
 // "value" stands for what has no field of its own.
@@ -626,6 +635,7 @@ std::string ForeignFields::process_legend() const {
 void ForeignFields::describe(ReadingNotes& notes) const {
   record_.describe(notes);
   notes.assumes_outcomes = assumes_outcomes_;
+  notes.failure_words = failure_words_;
   notes.splits_sessions = lacks_process_ || omits_process_;
   for (const auto& [name, number] : process_numbers_) notes.process_names.emplace(number, name);
 }

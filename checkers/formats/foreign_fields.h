@@ -102,6 +102,8 @@ class ForeignFields {
   RecordFields record_;
   StepFields step_fields_;
   OmittedFlags omitted_flags_;
+  ReturnWords return_words_;
+  FailureWords failure_words_;
   std::array<Value, 3> converted_steps_;
   std::vector<std::pair<Symbol, Symbol>> operation_names_;
   std::vector<std::pair<Value, Name>> names_;

@@ -84,9 +84,10 @@ Result<History> read_from(std::unique_ptr<ByteSource> packed, const std::string&
                        "names, EDN, or Jepsen's history.txt or jepsen.log, found an unknown format: " +
                        edn_quoted(std::string_view(*head).substr(0, head->find('\n'))));
   const std::string list = mapping->gives(FieldRole::kRecords) ? "" : wrapped_list(*head);
-  // A record may have a list of objects too, but then it says what it is first.
+  // A record may have a list of objects too, but then it says what it is first, or another follows.
   const std::string_view before = std::string_view(*head).substr(0, head->find('['));
   const bool is_wrapped = !list.empty() && mapping->role_of(list) == FieldRole::kNone &&
+                          head->find("}\n{") == head->npos && head->find("}\r\n{") == head->npos &&
                           before.find("\"f\"") == before.npos && before.find("\"assay-history\"") == before.npos;
   const std::unique_ptr<ByteSource> whole = put_back(std::move(*head), std::move(*source));
   Result<History> history = std::ranges::find(kFormats, format, &FormatInfo::format)->reader(*whole, name, options);

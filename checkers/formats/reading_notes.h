@@ -1,7 +1,9 @@
 // What a reader made of a file without Assay's header, so that a result can say it.
 #pragma once
 
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -14,12 +16,19 @@ namespace assay {
 // them a guess.
 enum class PairGuess : uint8_t { kNone, kSplit, kWhole };
 
+// Entries that would give another meaning to words which the mapping calls failures.
+struct FailureWords {
+  std::set<std::string> errors;  // "error=reason": a failed cas has not compared
+  std::map<std::string, std::string> absences;  // "absent=code:404", and the entry that rules it out
+};
+
 struct ReadingNotes {
   std::vector<std::string> mapping;  // "process=client", of the fields that have other names
   std::vector<Symbol> unused;        // fields; an operation's extra has those that may matter
   bool assumes_outcomes = false;     // a record without one was taken as ok
   bool splits_sessions = false;      // some operation was given a process of its own
   PairGuess pairs = PairGuess::kNone;
+  FailureWords failure_words;
   // Unused fields whose names suggest a role that "value" has taken, each after that role.
   std::vector<std::pair<std::string_view, Symbol>> passed_over;
   std::unordered_map<int64_t, Symbol> process_names;  // the file's, by the number that each got

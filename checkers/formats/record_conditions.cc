@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
+#include "checkers/formats/independent_keys.h"
+#include "checkers/history/failed_cas.h"
 
 namespace assay {
 
@@ -71,6 +73,50 @@ const TestedField* RecordConditions::unnamed_word(bool can_find_nothing) const {
       return &one;
   }
   return nullptr;
+}
+
+// A flag, and HTTP's codes for a failed precondition, say that it has compared.
+void RecordConditions::note_cas_failure(const TestedField& decided, FailureWords& words) const {
+  if (decided.value == nullptr || decided.value->is_bool() || is_set(record_[FieldRole::kError]) ||
+      decided.path == record_.path_of(FieldRole::kOutput))
+    return;
+  const std::string word = plain_word(key_named(*decided.value).text());
+  if (!is_mismatch_error(word) && word != "409" && word != "412")
+    words.errors.insert(fmt::format("error={}", decided.path));
+}
+
+// An entry that names the operation is taken at its word.
+void RecordConditions::note_lost_read(const TestedField& decided, FailureWords& words) const {
+  constexpr std::string_view kAbsences[] = {"404",    "found",  "exist",  "absent", "missing", "enoent",
+                                            "nosuch", "no such", "no_such", "nokey", "no key",  "no_key"};
+  constexpr size_t kRereadingsMax = 8;
+  const auto names_operation = [&](const TestedField& one) {
+    return one.path == decided.path && !one.rule->operations.empty() &&
+           one.rule->applies_to(operation_) && one.holds();
+  };
+  if (decided.value == nullptr || std::ranges::any_of(record_.tested(), names_operation)) return;
+  const Symbol word = key_named(*decided.value);
+  if (!mentions(word, kAbsences) || words.absences.size() == kRereadingsMax) return;
+  const std::string condition = fmt::format("{}:{}", decided.path, word.text());
+  words.absences.try_emplace("absent=" + condition, fmt::format("{}@{}={}", to_string(decided.rule->role),
+                                                                key_named(operation_).text(), condition));
+}
+
+std::optional<JsonError> ReturnWords::note(const RecordFields& record, const Value& operation) {
+  for (const auto& [rule, value, path] : record.tested()) {
+    if (rule->role != FieldRole::kInvoke || value == nullptr || !is_set(*value)) continue;
+    const Value word = in_plain_words(*value);
+    const Value& first = first_.try_emplace({rule, key_named(operation)}, word).first->second;
+    if (word != first)
+      return JsonError{1, fmt::format("an outcome for each word that ends a call in {:.60?}", path),
+                       fmt::format("{:.60} and {:.60}{}", first.to_json(), word.to_json(),
+                                   outcome_advice(record, path))};
+  }
+  return std::nullopt;
+}
+
+std::string outcome_advice(const RecordFields& record, std::string_view path) {
+  return record.advice(fmt::format("ok={0}:WORD,fail={0}:WORD,info={0}:WORD,absent={0}:WORD", path));
 }
 
 void OmittedFlags::note(const RecordFields& record, Symbol operation, OpType outcome) {

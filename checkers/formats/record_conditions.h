@@ -23,6 +23,9 @@ class RecordConditions {
   const TestedField* deciding(bool can_find_nothing) const;
   // A word in a field of some outcome, for which no condition holds.
   const TestedField* unnamed_word(bool can_find_nothing) const;
+  // Of the condition by which a cas has failed, and by which a read has no result.
+  void note_cas_failure(const TestedField& decided, FailureWords& words) const;
+  void note_lost_read(const TestedField& decided, FailureWords& words) const;
 
  private:
   const TestedField* absence() const;
@@ -46,6 +49,19 @@ class OmittedFlags {
   };
   std::map<std::pair<const MappingRule*, std::string_view>, Seen> seen_;  // also by operation
 };
+
+// One word beside that of `invoke` marks a return. Several tell outcomes apart.
+class ReturnWords {
+ public:
+  // For a return that nothing gives an outcome.
+  std::optional<JsonError> note(const RecordFields& record, const Value& operation);
+
+ private:
+  std::map<std::pair<const MappingRule*, Symbol>, Value> first_;  // also by operation
+};
+
+// "; start from --map ...", with an entry for each meaning that a word in this field can have.
+std::string outcome_advice(const RecordFields& record, std::string_view path);
 
 // The words for an outcome that need no mapping. "error" and false do not say whether the operation
 // may have happened.

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "checkers/base/formatting.h"
+#include "checkers/formats/elle_forms.h"
 #include "checkers/formats/foreign_fields.h"
 #include "checkers/formats/history_io_fields.h"
 #include "checkers/formats/time_units.h"
@@ -249,13 +250,6 @@ std::string RecordFields::suggestion(FieldRole role) const {
     const Value word = in_plain_words(one->sample);
     if (role == FieldRole::kName && word.is_string() && is_known_operation(word.as_symbol()))
       return "f=" + one->path;
-    if (role == FieldRole::kReturn && one->role == FieldRole::kNone && could_be_time(one->sample)) {
-      const Value& call = found_[static_cast<size_t>(FieldRole::kCall)].field->sample;
-      const bool is_earlier =
-          call.is_int() && one->sample.is_int() && one->sample.as_int() < call.as_int();
-      const bool is_length = is_earlier || plain_word(one->path).find("dur") != std::string::npos;
-      return (is_length ? "duration=" : "return=") + one->path;
-    }
     if (role == FieldRole::kInvoke && (word == Value("call") || word == Value("start") ||
                                        word == Value("begin") || word == Value("request")))
       return fmt::format("invoke={}:{}", one->path, word.as_text());
@@ -263,19 +257,41 @@ std::string RecordFields::suggestion(FieldRole role) const {
   return role == FieldRole::kInvoke ? "" : fmt::format("{}=FIELD", to_string(role));
 }
 
+// The entry for the end of an operation. A name tells most, then a time after the call, then a unit.
+std::string RecordFields::end_suggestion() const {
+  constexpr std::string_view kLengths[] = {"dur", "elapsed", "latency", "took"};
+  std::string best = "return=FIELD";
+  if (find(FieldRole::kCall) == nullptr) return best;
+  const Value& call = found_[static_cast<size_t>(FieldRole::kCall)].field->sample;
+  std::optional<std::tuple<bool, bool, bool>> best_signs;
+  for (const auto& one : fields_) {
+    if (one->last_record != records_ || one->role != FieldRole::kNone || !could_be_time(one->sample) ||
+        plain_word(one->path).ends_with("id"))
+      continue;
+    const bool is_length = mentions(one->name, kLengths);
+    const bool is_earlier = call.is_int() && one->sample.is_int() && one->sample.as_int() < call.as_int();
+    const std::tuple signs(is_length, !is_earlier, unit_named_in(one->path).has_value());
+    if (best_signs && signs <= *best_signs) continue;
+    best_signs = signs;
+    best = (is_length || is_earlier ? "duration=" : "return=") + one->path;
+  }
+  return best;
+}
+
 std::string RecordFields::advice(std::string_view missing) const {
   std::vector<std::string> entries, others;
   for (size_t i = 0; i < tested_.size(); ++i) entries.push_back(mapping_.rules()[i].text);
   const auto lacks = [&](FieldRole role) { return find(role) == nullptr && !mapping_.gives(role); };
-  if (lacks(FieldRole::kName)) entries.push_back(suggestion(FieldRole::kName));
+  // A return has the name of its call, and a transaction needs none.
+  const bool is_named = std::ranges::any_of(fields_, [](const auto& one) { return one->role == FieldRole::kName; }) ||
+                        looks_like_steps((*this)[FieldRole::kValue]);
+  if (lacks(FieldRole::kName) && !is_named) entries.push_back(suggestion(FieldRole::kName));
   if (const std::string events = suggestion(FieldRole::kInvoke);
       lacks(FieldRole::kCall) && !events.empty() && !mapping_.gives(FieldRole::kInvoke)) {
     entries.push_back(events);
   } else if (missing.empty() && !mapping_.gives(FieldRole::kInvoke)) {
     if (lacks(FieldRole::kCall)) entries.emplace_back("call=FIELD");
-    if (lacks(FieldRole::kReturn) && lacks(FieldRole::kDuration))
-      entries.push_back(find(FieldRole::kCall) == nullptr ? "return=FIELD"
-                                                          : suggestion(FieldRole::kReturn));
+    if (lacks(FieldRole::kReturn) && lacks(FieldRole::kDuration)) entries.push_back(end_suggestion());
   }
   if (!missing.empty()) entries.emplace_back(missing);
   if (entries.empty()) return "";

@@ -92,6 +92,7 @@ class RecordFields {
   bool has_only_plain_fields(const Found& container);
   void open_containers();
   std::string suggestion(FieldRole role) const;
+  std::string end_suggestion() const;
 
   const RecordMapping mapping_;
   const ReadFor reader_;

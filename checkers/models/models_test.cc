@@ -249,7 +249,7 @@ TEST(Models, WhatAModelDoesNotHaveIsAnInputError) {
     return accepted ? "" : accepted.error().message;
   };
   EXPECT_EQ(refused("0 invoke read k\n", R"({"model":"kv"})"),
-            "operation 0: the model kv supports get, put, append and delete, not read");
+            "operation 0: the model kv supports get, put, append and delete, not read; --rename maps other names");
   EXPECT_THAT(refused("0 invoke append k 5\n", R"({"model":"kv"})"),
               HasSubstr("operation 0: append needs a string, found 5"));
   EXPECT_THAT(refused("0 invoke txn [[\"append\",\"x\",1]]\n", R"({"model":"multi-register"})"),

@@ -3,10 +3,12 @@
 #include <string>
 #include <vector>
 
+#include "checkers/base/formatting.h"
 #include "checkers/formats/history_export.h"
 #include "checkers/formats/record_mapping.h"
 #include "checkers/history/history_io.h"
 #include "checkers/foreign/checking.h"
+#include "checkers/foreign/unused_fields.h"
 #include "harness/cli/verbs.h"
 #include "harness/signal_exit.h"
 #include "results/files/files.h"
@@ -61,6 +63,15 @@ Result<ReadOptions> options_of(const ReadArgs& args) {
   if (!mapping) return mapping.error();
   options.mapping = std::move(*mapping);
   return options;
+}
+
+// `assay check` tries no second reading of a file with Assay's mark or header.
+Result<void> expect_one_reading(const History& history, HistoryFormat format) {
+  if (!history.header().reading || (format != HistoryFormat::kEdn && !history.header().present)) return {};
+  const std::vector<Doubt> doubts = doubts_about_fields(history, Safety::kValid, {});
+  if (doubts.empty()) return {};
+  return input_error(fmt::format("{}: expected {} or {}, found neither, and the output would settle it by a guess",
+                                 history.source(), doubts[0].option, doubts[0].present_option));
 }
 
 }  // namespace
@@ -147,6 +158,7 @@ int convert_verb(const ConvertArgs& args) {
   on_signal.removes((*out)->part());
   auto history = read_history(*file, *options);
   if (!history) return fail(history.error());
+  if (auto sure = expect_one_reading(*history, *format); !sure) return fail(sure.error());
   if (const std::string unused = report::unused_fields_text(*history); !unused.empty())
     history->warn("no checker will use these fields; --map can give them a role: " + unused);
   for (const std::string& warning : history->warnings())

@@ -160,6 +160,23 @@ TEST(ForeignInput, EachKindOfFileGetsItsResult) {
       {"both-marks.csv", 254, "expected an unambiguous number"},
       {"log-number-vs-text.edn", 1, "only in type", {"-q"}},
       {"vacuous-wrong-advice.edn", 4, "2 acknowledged records were returned by no poll"},
+      {"return-words.csv", 254, R"(found "recv" and "refused")", {"--map", "invoke=ev:send,id=id"}},
+      {"return-words.csv", 1, "INVALID", {"--map", "invoke=ev:send,id=id,ok=ev:recv,fail=ev:refused"}},
+      {"outcome-in-value.csv", 254, "fail=tx_end:WORD"},
+      {"outcome-in-value.csv", 1, "G1a", {"--map", "ok=tx_end:commit,fail=tx_end:rollback"}},
+      {"outcome-in-state.csv", 254, "fail=sqlstate:WORD"},
+      {"cas-failure-word.csv", 254, R"("error=why" or --failed-cas observe)", {"--map", "fail=why:not leader"}},
+      {"cas-failure-word.csv", 0, "VALID", {"--map", "fail=why:not leader,error=why"}},
+      {"cas-failure-word.csv", 1, "CAS failure", {"--map", "fail=why:not leader", "--failed-cas", "observe"}},
+      {"absence-as-failure.csv", 254, "absent=status:WORD"},
+      {"absence-as-failure.csv", 254, R"(or --map "fail@get=status:404")", {"--map", "ok=status:200,fail=status:404"}},
+      {"absence-as-failure.csv", 1, "INVALID", {"--map", "ok=status:200,fail=status:404,absent=status:404"}},
+      {"absence-as-failure.csv", 0, "1 fail", {"--map", "ok=status:200,fail=status:404,fail@get=status:404"}},
+      {"end-beside-id.csv", 254, "return=commit_ms"},
+      {"end-in-other-unit.csv", 254, "duration=elapsed_us"},
+      {"steps-without-name.jsonl", 254, R"(fields without a role: "ops")"},
+      {"steps-without-name.jsonl", 254, "step.f=FIELD", {"--map", "value=ops"}},
+      {"invalid-in-both-readings.csv", 1, "key=rowkey"},
       {"bidi-in-output.jsonl", 1, R"(b\u202ec)"}};
   for (const InputCase& input : cases) {
     SCOPED_TRACE(fmt::format("{} {}", input.file, fmt::join(input.options, " ")));
@@ -358,6 +375,15 @@ TEST(ForeignInput, ConvertingKeepsThatRealTimeIsNotRecorded) {
   ASSERT_EQ(run(assay({"convert", original, "-o", converted})).code, 0);
   EXPECT_EQ(check_with(converted).code, 0);
   EXPECT_EQ(check_with(converted, {"-c", "strict-serializable"}).code, 2);
+}
+
+TEST(ForeignInput, ConvertingDoesNotSettleADoubt) {
+  const std::string file = input_path("invalid-in-both-readings.csv");
+  const Ended refused = run(assay({"convert", file, "--to", "edn", "-o", "-"}));
+  EXPECT_EQ(refused.code, 254);
+  EXPECT_THAT(refused.err, HasSubstr("key=rowkey"));
+  EXPECT_EQ(run(assay({"convert", file, "--to", "edn", "-o", "-", "--map", "key=rowkey"})).code, 0);
+  EXPECT_EQ(run(assay({"convert", file, "--to", "jsonl", "-o", "-"})).code, 0);
 }
 
 TEST(ForeignInput, ConvertingKeepsJepsensConventions) {
