@@ -15,10 +15,9 @@ PARTS = ["linearizable/" + name for name in (
     "register/order", "register/key_history", "generic/general_search", "generic/general_problem",
     "generic/general_order", "register/search_test", "register/unique_test", "explain/mending_test",
     "generic/general_search_test")]
-PARTS += ["model"] + ["models/" + name for name in (
-    "fifo_queue", "kv", "multi_register", "mutex", "register", "registry", "set")]
-PARTS += ["history/" + name for name in (
-    "history", "op", "symbol", "value", "time", "vocabulary", "json_text")]
+# All else comes from `./assay build`. Its copies of the parts lose to the first definitions.
+LIBRARIES = [os.path.join(ROOT, "build/release/checkers", f"libassay_{name}.a")
+             for name in ("checkers", "checkers_history")]
 # The tests of a file, and how many histories they draw for one of HISTORIES.
 REGISTERS = ("Search.*:Unique.*:Mending.*:Pitfalls*", 1)
 MODELS = ("GeneralSearch.AgreesWithTryingEveryOrder", 0.1)
@@ -31,8 +30,9 @@ def compile_one(source, obj, *first):
 
 def noticed(objects, work, tests):
     program = os.path.join(work, "mutant")
-    subprocess.run(["g++", *objects.values(), "-o", program, "-lgmock", "-lgtest", "-lgtest_main",
-                    "-lpthread"], check=True)
+    subprocess.run(["g++", "-Wl,--allow-multiple-definition", *objects.values(), *LIBRARIES,
+                    "-o", program, "-lgmock", "-lgtest", "-lgtest_main", "-lz", "-lzstd", "-lpthread"],
+                   check=True)
     pattern, share = tests
     try:
         run = subprocess.run([program, "--gtest_filter=" + pattern, "--gtest_fail_fast"], timeout=600,
