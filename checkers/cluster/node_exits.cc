@@ -121,13 +121,23 @@ bool is_fail_stop(const History& history, const std::vector<FaultInterval>& faul
   });
 }
 
+// A suite chooses the form of a fault, such as an I/O error at a certain call, so a name stands for all.
+bool stands_for(const HistoryHeader& header, const std::string& named, const FaultInterval& fault) {
+  const FaultTraits one = traits_of(header, named), other = traits_of(header, fault.kind);
+  return named == fault.kind ||
+         (one.effect == other.effect && one.effect != FaultEffect::kOther && !one.action && !other.action);
+}
+
 // A process may notice a fault long after it, so the excuse lasts until its next start.
 bool is_excused_assertion(const History& history, const std::vector<FaultInterval>& faults, const LogLine& log) {
   if (log.finding != "assertion") return false;
-  auto excused = claimed::excused_assertions(history.header().raw);
+  const auto excused = claimed::excused_assertions(history.header().raw);
   const auto is_named = [&](const std::string& text) { return !text.empty() && log.line.find(text) != std::string_view::npos; };
   return std::ranges::any_of(faults, [&](const FaultInterval& fault) {
-    return std::ranges::any_of(excused[fault.kind], is_named) && log.time >= fault.asked &&
+    const auto lists_it = [&](const auto& entry) {
+      return stands_for(history.header(), entry.first, fault) && std::ranges::any_of(entry.second, is_named);
+    };
+    return std::ranges::any_of(excused, lists_it) && log.time >= fault.asked &&
            (fault.of_links() || std::ranges::count(fault.victims, log.node) > 0) &&
            !restarted_between(history, log.node, fault.healed_at_of(log.node), log.time);
   });
