@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(assay VERSION 0.5.0 LANGUAGES CXX)
+project(assay VERSION 0.6.0 LANGUAGES CXX)
 
 option(ASSAY_PROGRAMS "Build the programs and tests, not only the library" ${PROJECT_IS_TOP_LEVEL})
 option(ASSAY_STATIC "Link the programs that run on nodes statically, unless sanitizing" ON)

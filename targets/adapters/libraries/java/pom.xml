@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>assay</groupId>
   <artifactId>assay-client</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <description>Clients and workload programs for the Assay correctness harness</description>
   <licenses>
     <license>
