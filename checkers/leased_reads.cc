@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <ranges>
 
 #include "checkers/claims/claimed.h"
 #include "checkers/facts.h"
@@ -43,8 +42,8 @@ OldReads reads_without_lease(const History& history) {
     if (!endangers_lease(fault, Topology(history.header()), timeline.view)) continue;
     // The faults that lead up to it may have deposed the leader already.
     Nanos since = fault.asked - aftermath;
-    for (const FaultInterval& earlier : std::views::reverse(timeline.faults))
-      if (earlier.healed_at >= since) since = std::min(since, earlier.asked - aftermath);
+    for (auto earlier = timeline.faults.rbegin(); earlier != timeline.faults.rend(); ++earlier)
+      if (earlier->healed_at >= since) since = std::min(since, earlier->asked - aftermath);
     for (size_t id = 0; id < history.size(); ++id) {
       const Operation op = history[id];
       if (fault.asked <= op.invoke_time() && op.invoke_time() - aftermath <= fault.healed_at &&

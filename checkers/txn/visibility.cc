@@ -1,7 +1,6 @@
 #include "checkers/txn/visibility.h"
 
 #include <algorithm>
-#include <ranges>
 
 #include "checkers/base/formatting.h"
 #include "checkers/txn/causal_past.h"
@@ -129,7 +128,8 @@ class Visibility {
   std::string name() const {
     if (model_.level == IsolationLevel::kCausal) return "causality-violation";
     const auto is_own = [](const Demand* demand) { return demand && demand->seen == kNoId; };
-    if (missed_ ? is_own(&*missed_) : std::ranges::any_of(std::views::values(causes_), is_own))
+    const auto demand_of = [](const auto& cause) { return cause.second; };
+    if (missed_ ? is_own(&*missed_) : std::ranges::any_of(causes_, is_own, demand_of))
       return "missed-own-write";
     return fmt::format("{}{}", kFracturedRead, model_.order == TxnOrder::kAny ? "" : "-process");
   }

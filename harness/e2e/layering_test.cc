@@ -259,6 +259,15 @@ TEST(Layering, OneFunctionSendsAllSignals) {
   EXPECT_EQ(senders, std::set<std::string>{"targets/agent/process/send_signal.h"});
 }
 
+// Debian 12's clang, which builds the fuzzers, cannot compile libstdc++'s views.
+TEST(Layering, NoFileUsesAStandardView) {
+  for (const std::string& path : source_files()) {
+    std::ifstream file(fs::path(assay::source_dir()) / path);
+    for (std::string line; std::getline(file, line);)
+      EXPECT_EQ(line.find("views:" ":"), std::string::npos) << path << ": " << line;
+  }
+}
+
 // The faults that a line of code names: in a literal ("kill", "start-kill", "kill.tree",
 // "kill:all", "pause,kill"), through a constant, or through the registry's header.
 std::set<std::string> fault_names_in(const std::string& line) {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <ranges>
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/option_role.h"
@@ -62,9 +61,9 @@ void note_what_is_not_tested(Plan& plan) {
     return;
   }
   const ClientPrograms* programs = plan.target->client_programs();
-  if (programs != nullptr && programs->can_hold() && !plan.spec.measure &&
-      std::ranges::none_of(std::views::iota(0, plan.concurrency),
-                           std::bind_front(&Plan::is_held, &plan)))
+  bool holds_one = false;
+  for (int worker = 0; worker < plan.concurrency; ++worker) holds_one |= plan.is_held(worker);
+  if (programs != nullptr && programs->can_hold() && !plan.spec.measure && !holds_one)
     plan.not_tested.emplace_back(
         "the workload on an old and a new leader at once: none of its workers is held to a node");
   if (plan.is_simulated())

@@ -1,7 +1,7 @@
 #include "harness/suite/executing/attempt_command.h"
 
 #include <filesystem>
-#include <ranges>
+#include <algorithm>
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/json_text.h"
@@ -100,9 +100,9 @@ Result<AttemptCommand> AttemptCommand::run(const TestCase& test_case, const RunA
     arguments = {path, fmt::format("--out={}/runs", folder), "--name=" + name};
     if (const auto& entries = test_case.known.entries; !entries.empty()) {
       const std::string known = folder + "/specs/.known-failures.json";
-      written = write_file(
-          known,
-          fmt::format("[{}]\n", fmt::join(entries | std::views::transform(entry_text), ",\n")));
+      std::vector<std::string> texts(entries.size());
+      std::ranges::transform(entries, texts.begin(), entry_text);
+      written = write_file(known, fmt::format("[{}]\n", fmt::join(texts, ",\n")));
       if (!written) return written.error();
       arguments.push_back("--known-failures=" + known);
     }
