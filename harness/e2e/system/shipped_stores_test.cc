@@ -33,15 +33,19 @@ class ShippedStores : public testing::TestWithParam<ShippedStore> {
   ScratchFolder scratch_;
 };
 
+// An outage of the store may end a run before the fault that the finding needs has taken effect.
+bool missed_its_fault(const Ended& run) {
+  return found_nothing(run) || (run.code == kExitBlocked && run.out.find("took effect 0 of") != std::string::npos);
+}
+
 TEST_P(ShippedStores, ConformAndShowTheirFindings) {
   const Ended tried = command({"try", GetParam().name});
   EXPECT_EQ(tried.code, 0) << tried.out << tried.err;
   for (const ShippedFinding& finding : GetParam().findings) {
     const std::string spec =
         source_dir() + "/targets/adapters/examples/findings/" + finding.spec + ".json";
-    const Ended ended = run_until_race(finding.rate, [&](const std::string& seed) {
-      return command({"run", spec, "--seed", seed});
-    });
+    const auto run = [&](const std::string& seed) { return command({"run", spec, "--seed", seed}); };
+    const Ended ended = run_until_race(finding.rate, run, missed_its_fault);
     EXPECT_EQ(ended.code, 1) << spec << ": " << ended.out << ended.err;
     EXPECT_THAT(ended.out + ended.err, testing::ContainsRegex(finding.fingerprint_regex)) << spec;
   }
@@ -88,7 +92,7 @@ INSTANTIATE_TEST_SUITE_P(
                      "nats-server",
                      {{"nats-power-loss", "log/lost", {1, 1}},
                       // A poll may pass over the lost records before the final reads miss them.
-                      {"nats-damaged-block", "log/(lost|skipped)", {3, 3}}}},
+                      {"nats-damaged-block", "log/(lost|skipped)", {5, 7}}}},
         ShippedStore{"dqlite", "assay-dqlite", {{"dqlite-stale-read", "stale-read", {1, 1}}}},
         ShippedStore{"mongodb", "mongod", {}}, ShippedStore{"rabbitmq", "rabbitmq-server", {}},
         ShippedStore{"patroni",
