@@ -37,9 +37,10 @@ Result<void> settle(const std::vector<Doubt>& doubts, Verdict& verdict) {
     const TriedReading other = doubt.check();
     const bool agrees = (other.safety == Safety::kInvalid) == is_invalid;
     if (agrees && is_invalid && doubt.is_likely)
-      verdict.facts.emplace_back(fact::kConvention, fmt::format("this witness assumes {}; with {} the history is "
-                                                                "invalid too, but may have another",
-                                                                doubt.present_option, doubt.option));
+      verdict.facts.emplace_back(fact::kConvention,
+                                 fmt::format("this witness assumes {}; with {} the history is "
+                                             "invalid too, but may have another",
+                                             doubt.present_option, doubt.option));
     if (!other.ran_out && (agrees || other.safety == Safety::kUnknown)) continue;
     return input_error(fmt::format(
         "expected {} or {}, found a history that is {} with the first and {} with the second",

@@ -29,7 +29,8 @@ struct Doubt {
 };
 
 // An input error that names both options, if some other reading contradicts `safety` or stays
-// undecided. A verdict that is invalid in a likely reading too says so, because the witness may differ.
+// undecided. A verdict that is invalid in a likely reading too says so, because the witness may
+// differ.
 Result<void> settle(const std::vector<Doubt>& doubts, Verdict& verdict);
 
 // Options with which the file is read and checked once more.

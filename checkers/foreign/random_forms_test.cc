@@ -29,7 +29,9 @@ struct Call {
   int64_t sent = 0, answered = 0;  // distinct milliseconds
 
   bool has_result() const { return f == "read" || f == "dequeue" || f == "txn"; }
-  const Value& final_value() const { return has_result() && type == OpType::kOk ? result : argument; }
+  const Value& final_value() const {
+    return has_result() && type == OpType::kOk ? result : argument;
+  }
 };
 
 // Each call takes effect as it is sent, but some answers are wrong. The first call of a history
@@ -357,7 +359,8 @@ INSTANTIATE_TEST_SUITE_P(Of, RandomForms,
                          testing::Values(Family{"Registers", &Store::serve_register, {}},
                                          Family{"Queues", &Store::serve_queue, "fifo-queue"},
                                          Family{"Lists", &Store::serve_lists, {}},
-                                         Family{"RwRegisters", &Store::serve_rw_registers, "rw-register"}),
+                                         Family{"RwRegisters", &Store::serve_rw_registers,
+                                                "rw-register"}),
                          [](const auto& family) { return family.param.name; });
 
 }  // namespace

@@ -299,15 +299,17 @@ void name_clearing_options(History& history, const std::vector<std::string>& che
   for (const std::vector<Alternative>& combination : combinations_of(alternatives_for(history))) {
     if (budget.exhausted()) return;
     const auto word_of = [&](History& checked) {
-      for (const Alternative& alternative : combination) alternative.apply(checked.mutable_header());
+      for (const Alternative& alternative : combination)
+        alternative.apply(checked.mutable_header());
       const Word word = word_only(checked, checkers, budget);
       checked.mutable_header() = original;
       return word;
     };
     if (key && word_of(*key) == Word::kInvalid) continue;  // most options are ruled out here
-    if (const Word word = word_of(history); word != Word::kValid && word != Word::kVacuous) continue;
-    std::vector<std::string> options;
-    for (const Alternative& alternative : combination) options.push_back(alternative.option);
+    if (const Word word = word_of(history); word != Word::kValid && word != Word::kVacuous)
+      continue;
+    std::vector<std::string> options(combination.size());
+    std::ranges::transform(combination, options.begin(), &Alternative::option);
     // A convention is the likelier cause than a weaker level.
     std::erase_if(verdict.facts, [](const auto& known) { return known.first == fact::kValidWith; });
     verdict.facts.emplace_back(fact::kValidWith, fmt::format("{}", fmt::join(options, " ")));

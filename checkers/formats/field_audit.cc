@@ -19,14 +19,16 @@ constexpr std::string_view kFailureWords[] = {"err",  "exc",   "fail",  "abort",
                                               "code", "timed", "fault", "reason", "reject"};
 constexpr std::string_view kSuccessWords[] = {"swap", "succe", "appl", "commit", "ack", "done"};
 // The beginnings of values that tell of a failure, whatever their field is called.
-constexpr std::string_view kFailures[] = {"abort",  "cancel", "conflict", "error",   "fail",   "refus",
-                                          "reject", "rollb",  "rolled",   "timeout", "timed", "unknown"};
+constexpr std::string_view kFailures[] = {"abort",  "cancel",  "conflict", "error",
+                                          "fail",   "refus",   "reject",   "rollb",
+                                          "rolled", "timeout", "timed",    "unknown"};
 
 bool tells_of_failure(Symbol name, const Value& value) {
   if (is_set(value) && mentions(name, kFailureWords)) return true;
   if (value == Value(false)) return mentions(name, kSuccessWords);
   const std::string word = value.is_string() ? plain_word(value.as_text()) : "";
-  return std::ranges::any_of(kFailures, [&](std::string_view start) { return word.starts_with(start); });
+  return std::ranges::any_of(kFailures,
+                             [&](std::string_view start) { return word.starts_with(start); });
 }
 
 // It may hold the outcome if it changes.
@@ -133,8 +135,8 @@ std::optional<std::string> FieldAudit::note_value(const Op& op, bool has_value, 
 
 std::optional<std::string> FieldAudit::note_outcome(const Op& op) {
   for (const auto& [name, value] : op.extra.as_object()) {
-    const bool varies =
-        is_flag_or_status(name, value) && first_flags_.try_emplace(name, value).first->second != value;
+    const bool varies = is_flag_or_status(name, value) &&
+                        first_flags_.try_emplace(name, value).first->second != value;
     if (!varies && !tells_of_failure(name, value)) continue;
     return fmt::format(
         R"x(expected "ok", "fail" (had no effect) or "info" (may have had one) )x"

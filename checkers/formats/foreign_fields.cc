@@ -328,10 +328,11 @@ std::optional<JsonError> ForeignFields::take_call(Call& call) {
   } else if (is_for_program() &&
              (record_[kInput].is_object() || record_.path_of(kInput) == "Input")) {
     call.name.f = kNameless;  // a structure can say which operation it is
-  } else if (const Value& list = record_[kValue]; list.is_array() && !list.as_array().empty() &&
-                                                  list.as_array()[0].is_object()) {
-    return JsonError{1, R"(the operation's name as "f", or a transaction's steps)",
-                     fmt::format("{:.100}; if that is a step, {}", list.as_array()[0].to_json(), kStepAdvice)};
+  } else if (const Value& list = record_[kValue];
+             list.is_array() && !list.as_array().empty() && list.as_array()[0].is_object()) {
+    return JsonError{
+        1, R"(the operation's name as "f", or a transaction's steps)",
+        fmt::format("{:.100}; if that is a step, {}", list.as_array()[0].to_json(), kStepAdvice)};
   } else {
     return JsonError{1, R"(the operation's name as "f")", "none" + record_.advice()};
   }

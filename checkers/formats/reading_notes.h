@@ -19,7 +19,8 @@ enum class PairGuess : uint8_t { kNone, kSplit, kWhole };
 // Entries that would give another meaning to words which the mapping calls failures.
 struct FailureWords {
   std::set<std::string> errors;  // "error=reason": a failed cas has not compared
-  std::map<std::string, std::string> absences;  // "absent=code:404", and the entry that rules it out
+  std::map<std::string, std::string>
+      absences;  // "absent=code:404", and the entry that rules it out
 };
 
 struct ReadingNotes {

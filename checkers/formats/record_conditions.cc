@@ -87,8 +87,9 @@ void RecordConditions::note_cas_failure(const TestedField& decided, FailureWords
 
 // An entry that names the operation is taken at its word.
 void RecordConditions::note_lost_read(const TestedField& decided, FailureWords& words) const {
-  constexpr std::string_view kAbsences[] = {"404",    "found",  "exist",  "absent", "missing", "enoent",
-                                            "nosuch", "no such", "no_such", "nokey", "no key",  "no_key"};
+  constexpr std::string_view kAbsences[] = {"404",     "found",  "exist",  "absent",
+                                            "missing", "enoent", "nosuch", "no such",
+                                            "no_such", "nokey",  "no key", "no_key"};
   constexpr size_t kRereadingsMax = 8;
   const auto names_operation = [&](const TestedField& one) {
     return one.path == decided.path && !one.rule->operations.empty() &&
@@ -98,8 +99,9 @@ void RecordConditions::note_lost_read(const TestedField& decided, FailureWords& 
   const Symbol word = key_named(*decided.value);
   if (!mentions(word, kAbsences) || words.absences.size() == kRereadingsMax) return;
   const std::string condition = fmt::format("{}:{}", decided.path, word.text());
-  words.absences.try_emplace("absent=" + condition, fmt::format("{}@{}={}", to_string(decided.rule->role),
-                                                                key_named(operation_).text(), condition));
+  words.absences.try_emplace("absent=" + condition,
+                             fmt::format("{}@{}={}", to_string(decided.rule->role),
+                                         key_named(operation_).text(), condition));
 }
 
 std::optional<JsonError> ReturnWords::note(const RecordFields& record, const Value& operation) {
@@ -116,7 +118,8 @@ std::optional<JsonError> ReturnWords::note(const RecordFields& record, const Val
 }
 
 std::string outcome_advice(const RecordFields& record, std::string_view path) {
-  return record.advice(fmt::format("ok={0}:WORD,fail={0}:WORD,info={0}:WORD,absent={0}:WORD", path));
+  return record.advice(
+      fmt::format("ok={0}:WORD,fail={0}:WORD,info={0}:WORD,absent={0}:WORD", path));
 }
 
 void OmittedFlags::note(const RecordFields& record, Symbol operation, OpType outcome) {

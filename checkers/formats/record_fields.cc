@@ -257,7 +257,8 @@ std::string RecordFields::suggestion(FieldRole role) const {
   return role == FieldRole::kInvoke ? "" : fmt::format("{}=FIELD", to_string(role));
 }
 
-// The entry for the end of an operation. A name tells most, then a time after the call, then a unit.
+// The entry for the end of an operation. A name tells most, then a time after the call, then a
+// unit.
 std::string RecordFields::end_suggestion() const {
   constexpr std::string_view kLengths[] = {"dur", "elapsed", "latency", "took"};
   std::string best = "return=FIELD";
@@ -265,11 +266,12 @@ std::string RecordFields::end_suggestion() const {
   const Value& call = found_[static_cast<size_t>(FieldRole::kCall)].field->sample;
   std::optional<std::tuple<bool, bool, bool>> best_signs;
   for (const auto& one : fields_) {
-    if (one->last_record != records_ || one->role != FieldRole::kNone || !could_be_time(one->sample) ||
-        plain_word(one->path).ends_with("id"))
+    if (one->last_record != records_ || one->role != FieldRole::kNone ||
+        !could_be_time(one->sample) || plain_word(one->path).ends_with("id"))
       continue;
     const bool is_length = mentions(one->name, kLengths);
-    const bool is_earlier = call.is_int() && one->sample.is_int() && one->sample.as_int() < call.as_int();
+    const bool is_earlier =
+        call.is_int() && one->sample.is_int() && one->sample.as_int() < call.as_int();
     const std::tuple signs(is_length, !is_earlier, unit_named_in(one->path).has_value());
     if (best_signs && signs <= *best_signs) continue;
     best_signs = signs;
@@ -283,15 +285,17 @@ std::string RecordFields::advice(std::string_view missing) const {
   for (size_t i = 0; i < tested_.size(); ++i) entries.push_back(mapping_.rules()[i].text);
   const auto lacks = [&](FieldRole role) { return find(role) == nullptr && !mapping_.gives(role); };
   // A return has the name of its call, and a transaction needs none.
-  const bool is_named = std::ranges::any_of(fields_, [](const auto& one) { return one->role == FieldRole::kName; }) ||
-                        looks_like_steps((*this)[FieldRole::kValue]);
+  const bool is_named =
+      std::ranges::any_of(fields_, [](const auto& one) { return one->role == FieldRole::kName; }) ||
+      looks_like_steps((*this)[FieldRole::kValue]);
   if (lacks(FieldRole::kName) && !is_named) entries.push_back(suggestion(FieldRole::kName));
   if (const std::string events = suggestion(FieldRole::kInvoke);
       lacks(FieldRole::kCall) && !events.empty() && !mapping_.gives(FieldRole::kInvoke)) {
     entries.push_back(events);
   } else if (missing.empty() && !mapping_.gives(FieldRole::kInvoke)) {
     if (lacks(FieldRole::kCall)) entries.emplace_back("call=FIELD");
-    if (lacks(FieldRole::kReturn) && lacks(FieldRole::kDuration)) entries.push_back(end_suggestion());
+    if (lacks(FieldRole::kReturn) && lacks(FieldRole::kDuration))
+      entries.push_back(end_suggestion());
   }
   if (!missing.empty()) entries.emplace_back(missing);
   if (entries.empty()) return "";

@@ -36,8 +36,10 @@ TEST(WitnessTimes, TimesThatContradictTheLinesGiveNoNegativeInterval) {
 
 TEST(GeneralWitness, IsShortEvenIfWhatPrecedesItCostsMoreThanTheLimit) {
   std::string script;
-  for (int i = 0; i < 2000; ++i) script += "0 invoke add s 1\n0 ok add s 1\n0 invoke remove s 1\n0 ok remove s 1\n";
-  const History history = history_of(script + "0 invoke read s\n0 ok read s [7]\n0 invoke add s 1\n0 ok add s 1");
+  for (int i = 0; i < 2000; ++i)
+    script += "0 invoke add s 1\n0 ok add s 1\n0 invoke remove s 1\n0 ok remove s 1\n";
+  const History history =
+      history_of(script + "0 invoke read s\n0 ok read s [7]\n0 invoke add s 1\n0 ok add s 1");
   const PartGroup group = group_by_part(history, set_model())[0];
   const SearchResult found = general_search(prepare(history, set_model(), group), {});
   const GeneralCore core = shrink(history, set_model(), group, found.event, {.work_max = 1000});

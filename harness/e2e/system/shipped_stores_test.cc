@@ -35,7 +35,8 @@ class ShippedStores : public testing::TestWithParam<ShippedStore> {
 
 // An outage of the store may end a run before the fault that the finding needs has taken effect.
 bool missed_its_fault(const Ended& run) {
-  return found_nothing(run) || (run.code == kExitBlocked && run.out.find("took effect 0 of") != std::string::npos);
+  return found_nothing(run) ||
+         (run.code == kExitBlocked && run.out.find("took effect 0 of") != std::string::npos);
 }
 
 TEST_P(ShippedStores, ConformAndShowTheirFindings) {
@@ -44,7 +45,9 @@ TEST_P(ShippedStores, ConformAndShowTheirFindings) {
   for (const ShippedFinding& finding : GetParam().findings) {
     const std::string spec =
         source_dir() + "/targets/adapters/examples/findings/" + finding.spec + ".json";
-    const auto run = [&](const std::string& seed) { return command({"run", spec, "--seed", seed}); };
+    const auto run = [&](const std::string& seed) {
+      return command({"run", spec, "--seed", seed});
+    };
     const Ended ended = run_until_race(finding.rate, run, missed_its_fault);
     EXPECT_EQ(ended.code, 1) << spec << ": " << ended.out << ended.err;
     EXPECT_THAT(ended.out + ended.err, testing::ContainsRegex(finding.fingerprint_regex)) << spec;

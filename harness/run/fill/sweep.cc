@@ -299,7 +299,8 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
         std::ranges::any_of(passes_, [this](const Pass& pass) { return has_new_keys(pass); }))
       return {.flaw = CopyFlaw::kUndecided,
               .text = "the preloaded keys were not read to their end"};
-    if (std::ranges::any_of(passes_, [](const Pass& pass) { return pass.timeouts >= kListTimeoutsMax; }))
+    if (std::ranges::any_of(passes_,
+                            [](const Pass& pass) { return pass.timeouts >= kListTimeoutsMax; }))
       return {.flaw = CopyFlaw::kUndeclared,
               .text = summary() + ", but its lists took longer than --op-timeout"};
     return {.text = summary()};

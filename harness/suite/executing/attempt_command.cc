@@ -1,7 +1,7 @@
 #include "harness/suite/executing/attempt_command.h"
 
-#include <filesystem>
 #include <algorithm>
+#include <filesystem>
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/json_text.h"
