@@ -285,8 +285,9 @@ std::string RecordFields::advice(std::string_view missing) const {
   for (size_t i = 0; i < tested_.size(); ++i) entries.push_back(mapping_.rules()[i].text);
   const auto lacks = [&](FieldRole role) { return find(role) == nullptr && !mapping_.gives(role); };
   // A return has the name of its call, and a transaction needs none.
+  const auto is_name = [](const auto& one) { return one->role == FieldRole::kName; };
   const bool is_named =
-      std::ranges::any_of(fields_, [](const auto& one) { return one->role == FieldRole::kName; }) ||
+      (mapping_.gives(FieldRole::kInvoke) && std::ranges::any_of(fields_, is_name)) ||
       looks_like_steps((*this)[FieldRole::kValue]);
   if (lacks(FieldRole::kName) && !is_named) entries.push_back(suggestion(FieldRole::kName));
   if (const std::string events = suggestion(FieldRole::kInvoke);
