@@ -157,14 +157,12 @@ std::vector<Doubt> doubts_about(const History& history, Safety safety, const std
   if (history.header().reading) {
     doubts = doubts_about_fields(history, safety, check_again);
     if (auto doubt = doubt_about_pairs(history, safety, check_again)) doubts.push_back(std::move(*doubt));
-    const FailureWords& words = history.header().reading->failure_words;
-    const auto add = [&](const std::string& entry, const std::string& present_option) {
-      doubts.push_back({fmt::format("--map {:.80?}", entry), present_option, std::bind_front(check_again, Rereading{entry})});
-    };
-    if (safety == Safety::kValid)
-      for (const auto& [entry, present] : words.absences) add(entry, fmt::format("--map {:.80?}", present));
+    if (auto doubt = doubt_about_absences(history, check_again); doubt && safety == Safety::kValid)
+      doubts.push_back(std::move(*doubt));
     if (safety == Safety::kInvalid && !conventions.failed_cas_observes)
-      for (const std::string& entry : words.errors) add(entry, "--failed-cas observe");
+      for (const std::string& entry : history.header().reading->failure_words.errors)
+        doubts.push_back({fmt::format("--map {:.80?}", entry), "--failed-cas observe",
+                          std::bind_front(check_again, Rereading{entry})});
   }
   if (!conventions.key_field)
     std::ranges::move(doubts_about_input_keys(history, safety, budget), std::back_inserter(doubts));

@@ -5,6 +5,7 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/facts.h"
+#include "checkers/formats/reading_notes.h"
 #include "checkers/formats/record_mapping.h"
 #include "checkers/program/workload_program.h"
 
@@ -29,6 +30,16 @@ TriedReading try_reading(const Result<History>& history, Budget budget,
   if (!verdict || (program && program->failure())) return {.ran_out = budget.exhausted()};
   return {verdict->safety, verdict->worst()->witness.value_or(Witness{}).operations,
           verdict->safety == Safety::kUnknown};
+}
+
+// All words at once, because two reads may contradict each other while each fits alone.
+std::optional<Doubt> doubt_about_absences(const History& history, const CheckAgain& check_again) {
+  const FailureWords& words = history.header().reading->failure_words;
+  if (words.absent.empty()) return std::nullopt;
+  const std::string absent = fmt::to_string(fmt::join(words.absent, ","));
+  const std::string not_absent = fmt::to_string(fmt::join(words.not_absent, ","));
+  return Doubt{fmt::format("--map {:.200?}", absent), fmt::format("--map {:.200?}", not_absent),
+               std::bind_front(check_again, Rereading{absent})};
 }
 
 Result<void> settle(const std::vector<Doubt>& doubts, Verdict& verdict) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -40,6 +41,10 @@ struct Rereading {
   std::optional<bool> independent;
 };
 using CheckAgain = std::function<TriedReading(const Rereading&)>;
+
+// For a history with reading notes: a word that the mapping calls a read's failure may say that
+// the key is absent.
+std::optional<Doubt> doubt_about_absences(const History& history, const CheckAgain& check_again);
 
 bool is_named_like_key(Symbol field);
 bool is_named_like_participant(Symbol field);  // a server or a client

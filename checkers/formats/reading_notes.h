@@ -1,7 +1,6 @@
 // What a reader made of a file without Assay's header, so that a result can say it.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -18,9 +17,9 @@ enum class PairGuess : uint8_t { kNone, kSplit, kWhole };
 
 // Entries that would give another meaning to words which the mapping calls failures.
 struct FailureWords {
-  std::set<std::string> errors;  // "error=reason": a failed cas has not compared
-  std::map<std::string, std::string>
-      absences;  // "absent=code:404", and the entry that rules it out
+  std::set<std::string> errors;      // "error=reason": a failed cas has not compared
+  std::set<std::string> absent;      // "absent=code:404": a read has found no key
+  std::set<std::string> not_absent;  // "fail@get=code:404", which rules that out
 };
 
 struct ReadingNotes {

@@ -90,18 +90,22 @@ void RecordConditions::note_lost_read(const TestedField& decided, FailureWords& 
   constexpr std::string_view kAbsences[] = {"404",     "found",  "exist",  "absent",
                                             "missing", "enoent", "nosuch", "no such",
                                             "no_such", "nokey",  "no key", "no_key"};
-  constexpr size_t kRereadingsMax = 8;
   const auto names_operation = [&](const TestedField& one) {
     return one.path == decided.path && !one.rule->operations.empty() &&
            one.rule->applies_to(operation_) && one.holds();
   };
   if (decided.value == nullptr || std::ranges::any_of(record_.tested(), names_operation)) return;
-  const Symbol word = key_named(*decided.value);
-  if (!mentions(word, kAbsences) || words.absences.size() == kRereadingsMax) return;
-  const std::string condition = fmt::format("{}:{}", decided.path, word.text());
-  words.absences.try_emplace("absent=" + condition,
-                             fmt::format("{}@{}={}", to_string(decided.rule->role),
-                                         key_named(operation_).text(), condition));
+  const std::string word = plain_word(key_named(*decided.value).text());
+  const auto* part = std::ranges::find_if(
+      kAbsences, [&](std::string_view one) { return word.find(one) != std::string::npos; });
+  if (part == std::end(kAbsences)) return;
+  // A message that the mapping does not spell out may differ for each key, or hold a comma.
+  const bool is_spelled_out = word == *part || std::ranges::count(decided.rule->words, word) > 0;
+  const std::string condition =
+      fmt::format("{}:{}", decided.path, is_spelled_out ? word : fmt::format("*{}*", *part));
+  words.absent.insert("absent=" + condition);
+  words.not_absent.insert(fmt::format("{}@{}={}", to_string(decided.rule->role),
+                                      key_named(operation_).text(), condition));
 }
 
 std::optional<JsonError> ReturnWords::note(const RecordFields& record, const Value& operation) {

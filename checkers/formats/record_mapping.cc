@@ -1,5 +1,7 @@
 #include "checkers/formats/record_mapping.h"
 
+#include <fnmatch.h>
+
 #include <algorithm>
 #include <array>
 
@@ -218,7 +220,11 @@ bool MappingRule::holds(const Value& value) const {
   // failures.
   const bool may_be_omitted =
       value.is_null() && (role == FieldRole::kInvoke || role == FieldRole::kAbsent);
-  return std::ranges::count(words, word) > 0 ||
+  const auto matches = [&](const std::string& named) {
+    return named == word ||
+           (named.find('*') != std::string::npos && ::fnmatch(named.c_str(), word.c_str(), 0) == 0);
+  };
+  return std::ranges::any_of(words, matches) ||
          (may_be_omitted && std::ranges::count(words, "false") > 0);
 }
 

@@ -65,10 +65,13 @@ Result<ReadOptions> options_of(const ReadArgs& args) {
   return options;
 }
 
-// `assay check` tries no second reading of a file with Assay's mark or header.
+// `assay check` tries no second reading of a file with Assay's mark or header, and no output
+// keeps the words that the mapping has turned into outcomes.
 Result<void> expect_one_reading(const History& history, HistoryFormat format) {
-  if (!history.header().reading || (format != HistoryFormat::kEdn && !history.header().present)) return {};
-  const std::vector<Doubt> doubts = doubts_about_fields(history, Safety::kValid, {});
+  if (!history.header().reading) return {};
+  std::vector<Doubt> doubts;
+  if (format == HistoryFormat::kEdn || history.header().present) doubts = doubts_about_fields(history, Safety::kValid, {});
+  if (auto doubt = doubt_about_absences(history, {})) doubts.push_back(std::move(*doubt));
   if (doubts.empty()) return {};
   return input_error(fmt::format("{}: expected {} or {}, found neither, and the output would settle it by a guess",
                                  history.source(), doubts[0].option, doubts[0].present_option));

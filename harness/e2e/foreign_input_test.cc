@@ -190,6 +190,10 @@ TEST(ForeignInput, EachKindOfFileGetsItsResult) {
        0,
        "1 fail",
        {"--map", "ok=status:200,fail=status:404,fail@get=status:404"}},
+      {"absence-in-messages.csv", 254, R"("absent=error:*found*")", {"--map", "fail=error"}},
+      {"absence-in-messages.csv", 1, "on k11", {"--map", "fail=error,absent=error:*found*"}},
+      {"absence-in-messages.csv", 0, "13 fail", {"--map", "fail@get=error:*found*"}},
+      {"absence-in-two-words.csv", 254, "absent=error:missing", {"--map", "fail=error"}},
       {"end-beside-id.csv", 254, "return=commit_ms"},
       {"end-in-other-unit.csv", 254, "duration=elapsed_us"},
       {"steps-without-name.jsonl", 254, R"(fields without a role: "ops")"},
@@ -402,6 +406,12 @@ TEST(ForeignInput, ConvertingDoesNotSettleADoubt) {
   EXPECT_THAT(refused.err, HasSubstr("key=rowkey"));
   EXPECT_EQ(run(assay({"convert", file, "--to", "edn", "-o", "-", "--map", "key=rowkey"})).code, 0);
   EXPECT_EQ(run(assay({"convert", file, "--to", "jsonl", "-o", "-"})).code, 0);
+  const auto convert_messages = [](const char* mapping) {
+    const std::string messages = input_path("absence-in-messages.csv");
+    return run(assay({"convert", messages, "--to", "jsonl", "-o", "-", "--map", mapping})).code;
+  };
+  EXPECT_EQ(convert_messages("fail=error"), 254);
+  EXPECT_EQ(convert_messages("fail@get=error"), 0);
 }
 
 TEST(ForeignInput, ConvertingKeepsJepsensConventions) {
