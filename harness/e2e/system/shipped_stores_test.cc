@@ -11,7 +11,8 @@ namespace {
 
 struct ShippedFinding {
   const char *spec, *fingerprint_regex;
-  RaceRate rate;  // as in its report
+  RaceRate rate;                                 // as in its report
+  bool (*missed)(const Ended&) = found_nothing;  // then the next seed is tried
 };
 
 struct ShippedStore {
@@ -33,7 +34,7 @@ class ShippedStores : public testing::TestWithParam<ShippedStore> {
   ScratchFolder scratch_;
 };
 
-// An outage of the store may end a run before the fault that the finding needs has taken effect.
+// An outage ended the run before the fault that the finding needs had taken effect.
 bool missed_its_fault(const Ended& run) {
   return found_nothing(run) ||
          (run.code == kExitBlocked && run.out.find("took effect 0 of") != std::string::npos);
@@ -48,7 +49,7 @@ TEST_P(ShippedStores, ConformAndShowTheirFindings) {
     const auto run = [&](const std::string& seed) {
       return command({"run", spec, "--seed", seed});
     };
-    const Ended ended = run_until_race(finding.rate, run, missed_its_fault);
+    const Ended ended = run_until_race(finding.rate, run, finding.missed);
     EXPECT_EQ(ended.code, 1) << spec << ": " << ended.out << ended.err;
     EXPECT_THAT(ended.out + ended.err, testing::ContainsRegex(finding.fingerprint_regex)) << spec;
   }
@@ -95,7 +96,7 @@ INSTANTIATE_TEST_SUITE_P(
                      "nats-server",
                      {{"nats-power-loss", "log/lost", {1, 1}},
                       // A poll may pass over the lost records before the final reads miss them.
-                      {"nats-damaged-block", "log/(lost|skipped)", {5, 7}}}},
+                      {"nats-damaged-block", "log/(lost|skipped)", {5, 7}, missed_its_fault}}},
         ShippedStore{"dqlite", "assay-dqlite", {{"dqlite-stale-read", "stale-read", {1, 1}}}},
         ShippedStore{"mongodb", "mongod", {}}, ShippedStore{"rabbitmq", "rabbitmq-server", {}},
         ShippedStore{"patroni",
