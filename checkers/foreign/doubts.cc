@@ -38,8 +38,16 @@ std::optional<Doubt> doubt_about_absences(const History& history, const CheckAga
   if (words.absent.empty()) return std::nullopt;
   const std::string absent = fmt::to_string(fmt::join(words.absent, ","));
   const std::string not_absent = fmt::to_string(fmt::join(words.not_absent, ","));
-  return Doubt{fmt::format("--map {:.200?}", absent), fmt::format("--map {:.200?}", not_absent),
-               std::bind_front(check_again, Rereading{absent})};
+  const auto check = [check_again, absent] {
+    TriedReading tried = check_again({absent});
+    // The file may only lack entries for the field's other words.
+    tried.ran_out |= tried.safety == Safety::kUnknown;
+    return tried;
+  };
+  return Doubt{
+      fmt::format("--map {:.200?}", absent),
+      fmt::format("--map {:.200?} for answers such as {:.80?}", not_absent, words.first_absence),
+      check};
 }
 
 Result<void> settle(const std::vector<Doubt>& doubts, Verdict& verdict) {

@@ -34,7 +34,8 @@ bool tells_of_failure(Symbol name, const Value& value) {
 // It may hold the outcome if it changes.
 bool is_flag_or_status(Symbol name, const Value& value) {
   const std::string word = plain_word(name.text());
-  return value.is_bool() || word.ends_with("state") || word.ends_with("status");
+  return value.is_bool() || word.ends_with("state") || word.ends_with("status") ||
+         (value.is_int() && is_named_like_code(name));
 }
 
 bool needs_argument(Symbol f) {
@@ -72,6 +73,12 @@ std::string value_advice(const std::string& input, const std::string& output) {
 }
 
 }  // namespace
+
+bool is_named_like_code(Symbol field) {
+  constexpr std::string_view kEndings[] = {"code", "status", "http", "grpc"};
+  const std::string name = plain_word(field.text());
+  return std::ranges::any_of(kEndings, [&](std::string_view end) { return name.ends_with(end); });
+}
 
 bool is_read_name(Symbol f) {
   static const Symbol kGet("get"), kShort("r");

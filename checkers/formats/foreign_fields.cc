@@ -370,10 +370,7 @@ std::optional<JsonError> ForeignFields::take_outcome(const Call& call, bool has_
   if (const TestedField* decided = conditions.deciding(can_find_nothing)) {
     const FieldRole said = decided->rule->role;
     type = said == kFail ? OpType::kFail : said == kInfo ? OpType::kInfo : OpType::kOk;
-    if (call.name.has_result && type != OpType::kOk) {
-      discarding_rule_ = decided->rule;
-      conditions.note_lost_read(*decided, failure_words_);
-    }
+    if (call.name.has_result && type != OpType::kOk) discarding_rule_ = decided->rule;
     if (type == OpType::kFail && call.name.f == Value(f::cas))
       conditions.note_cas_failure(*decided, failure_words_);
   } else if (const TestedField* other = conditions.unnamed_word(can_find_nothing);
@@ -397,6 +394,8 @@ std::optional<JsonError> ForeignFields::take_outcome(const Call& call, bool has_
     answer.type = *type;
     if (call.name.f.is_string()) omitted_flags_.note(record_, call.name.f.as_symbol(), *type);
     keeps_a_read_ |= call.name.has_result && type == OpType::kOk;
+    if (call.name.has_result && type != OpType::kOk)
+      conditions.note_lost_read(*type, failure_words_);
     return std::nullopt;
   }
   const FieldRole telling = word.is_null() ? kError : kType;

@@ -1,12 +1,36 @@
 #include "checkers/formats/record_conditions.h"
 
+#include <fnmatch.h>
+
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
+#include "checkers/formats/field_audit.h"
 #include "checkers/formats/independent_keys.h"
 #include "checkers/history/failed_cas.h"
 
 namespace assay {
+namespace {
+
+// The word of a condition that holds for `value`, if that may say that a key is absent. A message
+// gets a pattern, because it may differ for each key.
+std::optional<std::string> absence_word(const Value& value, bool may_be_code) {
+  constexpr std::string_view kCodes[] = {"404", "5"};  // of HTTP and gRPC
+  constexpr const char* kPatterns[] = {
+      "*not?found*", "*notfound*", "*not be found*", "*not?exist*", "*notexist*",   "*n't exist*",
+      "*no?such*",   "*nosuch*",   "*no?key*",       "*nokey*",     "*nonode*",     "*no rows*",
+      "*keyerror*",  "*enoent*",   "*absent*",       "*missing*",   "*cache*miss*", "*: nil",
+      "404 *",       "* 404",      "* 404 *"};
+  if (!is_set(value) || (!may_be_code && (value.is_int() || value.is_double())))
+    return std::nullopt;
+  const std::string word = plain_word(key_named(value).text());
+  if (may_be_code && std::ranges::count(kCodes, word) > 0) return word;
+  for (const char* pattern : kPatterns)
+    if (::fnmatch(pattern, word.c_str(), 0) == 0) return pattern;
+  return std::nullopt;
+}
+
+}  // namespace
 
 std::optional<OpType> outcome_named(const Value& word) {
   static const std::pair<Value, OpType> kWords[] = {
@@ -19,9 +43,25 @@ std::optional<OpType> outcome_named(const Value& word) {
   return plain == word ? std::nullopt : outcome_named(plain);
 }
 
+// An outcome yields to one that spells out more of the same word, which could otherwise never hold.
+bool RecordConditions::holds(const TestedField& one) const {
+  if (!one.rule->applies_to(operation_)) return false;
+  if (one.value == nullptr || one.rule->role == FieldRole::kInvoke) return one.holds();
+  const size_t fit = one.rule->fit(*one.value);
+  return fit > 0 && std::ranges::none_of(record_.tested(), [&](const TestedField& other) {
+           return &other != &one && other.value == one.value &&
+                  other.rule->role != FieldRole::kInvoke && other.rule->applies_to(operation_) &&
+                  other.rule->fit(*one.value) > fit;
+         });
+}
+
+bool RecordConditions::is_data(std::string_view path) const {
+  return path == record_.path_of(FieldRole::kValue) || path == record_.path_of(FieldRole::kOutput);
+}
+
 const TestedField* RecordConditions::holding(FieldRole condition) const {
   for (const TestedField& one : record_.tested())
-    if (one.rule->role == condition && one.rule->applies_to(operation_) && one.holds()) return &one;
+    if (one.rule->role == condition && holds(one)) return &one;
   return nullptr;
 }
 
@@ -40,12 +80,18 @@ const TestedField* RecordConditions::absence() const {
 bool RecordConditions::is_absence_in(std::string_view path) const {
   return std::ranges::any_of(record_.tested(), [&](const TestedField& one) {
     return one.rule->role == FieldRole::kAbsent && one.value != nullptr && one.path == path &&
-           one.rule->applies_to(operation_) && one.holds();
+           holds(one);
   });
 }
 
 const TestedField* RecordConditions::deciding(bool can_find_nothing) const {
   using enum FieldRole;
+  // Many clients report a missing key as an error. A false flag or an empty result says less,
+  // because a read that timed out has them too.
+  for (const TestedField& one : record_.tested())
+    if (can_find_nothing && one.rule->role == kAbsent && one.value != nullptr &&
+        is_set(*one.value) && !is_data(one.path) && holds(one))
+      return &one;
   for (const FieldRole condition : {kFail, kInfo, kOk})
     if (const TestedField* one = holding(condition);
         one != nullptr && !(can_find_nothing && is_absence_in(one->path)))
@@ -66,9 +112,7 @@ const TestedField* RecordConditions::unnamed_word(bool can_find_nothing) const {
       return other.rule->role == FieldRole::kInvoke && other.path == one.path &&
              in_plain_words(*one.value) == Value("return");
     };
-    const bool is_data = one.path == record_.path_of(FieldRole::kValue) ||
-                         one.path == record_.path_of(FieldRole::kOutput);
-    if (!is_data && !(can_find_nothing && is_absence_in(one.path)) &&
+    if (!is_data(one.path) && !(can_find_nothing && is_absence_in(one.path)) &&
         std::ranges::none_of(record_.tested(), is_of_events))
       return &one;
   }
@@ -85,27 +129,25 @@ void RecordConditions::note_cas_failure(const TestedField& decided, FailureWords
     words.errors.insert(fmt::format("error={}", decided.path));
 }
 
-// An entry that names the operation is taken at its word.
-void RecordConditions::note_lost_read(const TestedField& decided, FailureWords& words) const {
-  constexpr std::string_view kAbsences[] = {"404",     "found",  "exist",  "absent",
-                                            "missing", "enoent", "nosuch", "no such",
-                                            "no_such", "nokey",  "no key", "no_key"};
-  const auto names_operation = [&](const TestedField& one) {
-    return one.path == decided.path && !one.rule->operations.empty() &&
-           one.rule->applies_to(operation_) && one.holds();
+void RecordConditions::note_lost_read(OpType outcome, FailureWords& words) const {
+  const auto note = [&](std::string_view path, const Value& value, bool may_be_code) {
+    // An entry that names the operation is taken at its word.
+    const auto names_operation = [&](const TestedField& one) {
+      return one.path == path && !one.rule->operations.empty() && holds(one);
+    };
+    const std::optional<std::string> word = absence_word(value, may_be_code);
+    if (!word || std::ranges::any_of(record_.tested(), names_operation)) return;
+    const std::string condition = fmt::format("{}:{}", path, *word);
+    if (words.absent.empty()) words.first_absence = key_named(value).text();
+    words.absent.insert("absent=" + condition);
+    words.not_absent.insert(
+        fmt::format("{}@{}={}", to_string(outcome), key_named(operation_).text(), condition));
   };
-  if (decided.value == nullptr || std::ranges::any_of(record_.tested(), names_operation)) return;
-  const std::string word = plain_word(key_named(*decided.value).text());
-  const auto* part = std::ranges::find_if(
-      kAbsences, [&](std::string_view one) { return word.find(one) != std::string::npos; });
-  if (part == std::end(kAbsences)) return;
-  // A message that the mapping does not spell out may differ for each key, or hold a comma.
-  const bool is_spelled_out = word == *part || std::ranges::count(decided.rule->words, word) > 0;
-  const std::string condition =
-      fmt::format("{}:{}", decided.path, is_spelled_out ? word : fmt::format("*{}*", *part));
-  words.absent.insert("absent=" + condition);
-  words.not_absent.insert(fmt::format("{}@{}={}", to_string(decided.rule->role),
-                                      key_named(operation_).text(), condition));
+  note(record_.path_of(FieldRole::kError), record_[FieldRole::kError], true);
+  for (const TestedField& one : record_.tested())
+    if (one.value != nullptr) note(one.path, *one.value, true);
+  for (const auto& [name, value] : record_.rest())
+    note(name.text(), value, is_named_like_code(name));
 }
 
 std::optional<JsonError> ReturnWords::note(const RecordFields& record, const Value& operation) {

@@ -19,15 +19,17 @@ class RecordConditions {
   const TestedField* holding(FieldRole condition) const;  // the first, if any
   bool gives(FieldRole condition) const;                  // for this operation
   // The condition that decides: fail before info before ok. An operation that can find no key is
-  // ok if `absent` names the same field, or if nothing else in the record tells of an outcome.
+  // ok if `absent` names a word or the same field, or if nothing else tells of an outcome.
   const TestedField* deciding(bool can_find_nothing) const;
   // A word in a field of some outcome, for which no condition holds.
   const TestedField* unnamed_word(bool can_find_nothing) const;
-  // Of the condition by which a cas has failed, and by which a read has no result.
+  // Of the condition by which a cas has failed, and of all that a read without a result says.
   void note_cas_failure(const TestedField& decided, FailureWords& words) const;
-  void note_lost_read(const TestedField& decided, FailureWords& words) const;
+  void note_lost_read(OpType outcome, FailureWords& words) const;
 
  private:
+  bool holds(const TestedField& one) const;
+  bool is_data(std::string_view path) const;
   const TestedField* absence() const;
   bool is_absence_in(std::string_view path) const;
 

@@ -212,20 +212,22 @@ bool MappingRule::leads_into(std::string_view path) const {
                              [&](const std::string& one) { return steps_beyond(one, word) > 0; });
 }
 
-bool MappingRule::holds(const Value& value) const {
-  if (words.empty()) return is_set(value);
+size_t MappingRule::fit(const Value& value) const {
+  if (words.empty()) return is_set(value) ? 1 : 0;
   const std::string word =
       value.is_string() ? plain_word(value.as_text()) : value.normalized().to_json();
   // Go leaves out a flag that is false. For an outcome that would turn other operations into
   // failures.
   const bool may_be_omitted =
       value.is_null() && (role == FieldRole::kInvoke || role == FieldRole::kAbsent);
-  const auto matches = [&](const std::string& named) {
-    return named == word ||
-           (named.find('*') != std::string::npos && ::fnmatch(named.c_str(), word.c_str(), 0) == 0);
-  };
-  return std::ranges::any_of(words, matches) ||
-         (may_be_omitted && std::ranges::count(words, "false") > 0);
+  size_t best = 0;
+  for (const std::string& named : words) {
+    if (named == word || (may_be_omitted && named == "false")) return kExactFit;
+    if (const size_t stars = std::ranges::count(named, '*');
+        stars > 0 && is_set(value) && ::fnmatch(named.c_str(), word.c_str(), 0) == 0)
+      best = std::max(best, 1 + named.size() - stars);
+  }
+  return best;
 }
 
 Result<RecordMapping> RecordMapping::parse(std::string_view text, const std::string& source) {

@@ -68,7 +68,10 @@ struct MappingRule {
   bool matches(std::string_view path) const { return alternative_for(path).has_value(); }
   bool applies_to(const Value& operation) const;
   bool leads_into(std::string_view path) const;
-  bool holds(const Value& value) const;  // a missing field is null
+  // How much of the value a condition spells out; 0 if it does not hold. A missing field is null.
+  size_t fit(const Value& value) const;
+  bool holds(const Value& value) const { return fit(value) > 0; }
+  static constexpr size_t kExactFit = SIZE_MAX;
 };
 
 class RecordMapping {
