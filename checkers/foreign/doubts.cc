@@ -44,10 +44,10 @@ std::optional<Doubt> doubt_about_absences(const History& history, const CheckAga
     tried.ran_out |= tried.safety == Safety::kUnknown;
     return tried;
   };
-  return Doubt{
-      fmt::format("--map {:.200?}", absent),
-      fmt::format("--map {:.200?} for answers such as {:.80?}", not_absent, words.first_absence),
-      check};
+  return Doubt{fmt::format("--map {:.400?}", absent),
+               fmt::format("--map {:.400?}{}", not_absent,
+                           words.absent.size() > 1 ? " (choose for each answer)" : ""),
+               check};
 }
 
 Result<void> settle(const std::vector<Doubt>& doubts, Verdict& verdict) {

@@ -27,7 +27,9 @@ bool tells_of_failure(Symbol name, const Value& value) {
   if (is_set(value) && mentions(name, kFailureWords)) return true;
   if (value == Value(false)) return mentions(name, kSuccessWords);
   const std::string word = value.is_string() ? plain_word(value.as_text()) : "";
-  return std::ranges::any_of(kFailures,
+  constexpr std::string_view kPhrases[] = {"timed out", "deadline", "not found", "unavailable"};
+  return (value.is_string() && mentions(value.as_symbol(), kPhrases)) ||
+         std::ranges::any_of(kFailures,
                              [&](std::string_view start) { return word.starts_with(start); });
 }
 
@@ -36,11 +38,6 @@ bool is_flag_or_status(Symbol name, const Value& value) {
   const std::string word = plain_word(name.text());
   return value.is_bool() || word.ends_with("state") || word.ends_with("status") ||
          (value.is_int() && is_named_like_code(name));
-}
-
-bool needs_argument(Symbol f) {
-  static const Symbol kPut("put"), kSet("set");
-  return f == f::write || f == kPut || f == kSet || f == f::append || f == f::add;
 }
 
 // The last one, because recorders write who, what and when first, unless another's name tells.
@@ -74,10 +71,16 @@ std::string value_advice(const std::string& input, const std::string& output) {
 
 }  // namespace
 
+bool needs_argument(Symbol f) {
+  static const Symbol kPut("put"), kSet("set");
+  return f == f::write || f == kPut || f == kSet || f == f::append || f == f::add;
+}
+
 bool is_named_like_code(Symbol field) {
   constexpr std::string_view kEndings[] = {"code", "status", "http", "grpc"};
   const std::string name = plain_word(field.text());
-  return std::ranges::any_of(kEndings, [&](std::string_view end) { return name.ends_with(end); });
+  return name == "rc" ||
+         std::ranges::any_of(kEndings, [&](std::string_view end) { return name.ends_with(end); });
 }
 
 bool is_read_name(Symbol f) {

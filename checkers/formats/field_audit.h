@@ -24,6 +24,7 @@ struct LineSpelling {
 };
 
 bool is_read_name(Symbol f);
+bool needs_argument(Symbol f);          // it changes a key, whatever that holds
 bool is_named_like_code(Symbol field);  // of an answer, as in HTTP
 
 // Keys are stored as text, so the number 1 and the string "1" would be one key.

@@ -289,7 +289,7 @@ std::optional<JsonError> ForeignFields::read_event(const JsonColumns& columns, F
   }
   call = open->second;
   // The history refuses a return that contradicts its call.
-  if (is_set(record_[kName])) call.name = name_of(record_[kName]);
+  if (is_set(record_[kName]) && !call.is_conditional_write) call.name = name_of(record_[kName]);
   if (is_set(record_[kKey])) call.key = record_[kKey];
   Answer answer;
   if (auto wrong = take_outcome(call, true, answer, line.spelling)) return wrong;
@@ -339,7 +339,20 @@ std::optional<JsonError> ForeignFields::take_call(Call& call) {
   call.key = record_[kKey];
   call.argument =
       first_of(record_.find(kInput), call.name.has_result ? nullptr : record_.find(kValue));
-  if (call.name.f == kCas && record_.mapping().gives(kOld))
+  if (!record_.mapping().gives(kOld)) return std::nullopt;
+  if (is_set(record_[kOld]) && needs_argument(key_named(call.name.f))) {
+    const MappingRule& rule = *record_.mapping().rule_for(record_.path_of(kOld));
+    if (rule.operations.empty())
+      return JsonError{
+          1,
+          fmt::format("--map old@{0}={1} (it is a cas where that is set) or old@cas={1}",
+                      key_named(call.name.f).text(), record_.path_of(kOld)),
+          fmt::format("{:.80?} and a value to compare in a {}", rule.text,
+                      key_named(call.name.f).text())};
+    call.is_conditional_write = rule.applies_to(call.name.f);
+    if (call.is_conditional_write) call.name = {kCas};
+  }
+  if (call.name.f == kCas)
     call.argument = Value::pair(record_[kOld], call.argument.value_or(Value()));
   return std::nullopt;
 }
@@ -394,8 +407,10 @@ std::optional<JsonError> ForeignFields::take_outcome(const Call& call, bool has_
     answer.type = *type;
     if (call.name.f.is_string()) omitted_flags_.note(record_, call.name.f.as_symbol(), *type);
     keeps_a_read_ |= call.name.has_result && type == OpType::kOk;
-    if (call.name.has_result && type != OpType::kOk)
-      conditions.note_lost_read(*type, failure_words_);
+    if (type != OpType::kOk && call.name.has_result)
+      lost_reads_.note_read(record_, call.name.f, call.key, *type);
+    if (type != OpType::kOk && needs_argument(key_named(call.name.f)))
+      lost_reads_.note_write(record_, call.key);
     return std::nullopt;
   }
   const FieldRole telling = word.is_null() ? kError : kType;
@@ -488,7 +503,10 @@ std::optional<JsonError> ForeignFields::make_line(const Call& call, const Answer
                                  {Symbol("key"), call.key},
                                  {Symbol("time"), time}});
   if (answer.value) members.emplace_back(Symbol("value"), *answer.value);
-  if (has_error) members.emplace_back(Symbol("error"), error);
+  // An error without a class would make a failed cas a mismatch.
+  const bool lacks_class = error.is_object() && error["class"].is_null() && error["type"].is_null();
+  if (has_error)
+    members.emplace_back(Symbol("error"), lacks_class ? Value(error.to_json()) : error);
   std::optional<JsonError> wrong = read_line(std::move(members), columns, line);
   if (wrong && call.name.f.is_int())
     wrong->found += "; name numbered operations as in --rename 0=get,1=put";
@@ -636,6 +654,7 @@ void ForeignFields::describe(ReadingNotes& notes) const {
   record_.describe(notes);
   notes.assumes_outcomes = assumes_outcomes_;
   notes.failure_words = failure_words_;
+  lost_reads_.describe(notes.failure_words);
   notes.splits_sessions = lacks_process_ || omits_process_;
   for (const auto& [name, number] : process_numbers_) notes.process_names.emplace(number, name);
 }

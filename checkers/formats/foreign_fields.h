@@ -17,6 +17,7 @@
 
 #include "checkers/base/json_parser.h"
 #include "checkers/formats/field_audit.h"
+#include "checkers/formats/lost_reads.h"
 #include "checkers/formats/record_conditions.h"
 #include "checkers/formats/step_fields.h"
 #include "checkers/history/history_io.h"
@@ -69,6 +70,7 @@ class ForeignFields {
     Name name;
     Value key;
     std::optional<Value> argument;
+    bool is_conditional_write = false;  // which is read as a cas
   };
   struct Answer {
     OpType type = OpType::kInvoke;
@@ -104,6 +106,7 @@ class ForeignFields {
   OmittedFlags omitted_flags_;
   ReturnWords return_words_;
   FailureWords failure_words_;
+  LostReads lost_reads_;
   std::array<Value, 3> converted_steps_;
   std::vector<std::pair<Symbol, Symbol>> operation_names_;
   std::vector<std::pair<Value, Name>> names_;

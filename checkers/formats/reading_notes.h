@@ -20,7 +20,6 @@ struct FailureWords {
   std::set<std::string> errors;      // "error=reason": a failed cas has not compared
   std::set<std::string> absent;      // "absent=code:404": a read has found no key
   std::set<std::string> not_absent;  // "fail@get=code:404", which rules that out
-  std::string first_absence;         // as the file has it
 };
 
 struct ReadingNotes {

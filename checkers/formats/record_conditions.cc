@@ -1,36 +1,12 @@
 #include "checkers/formats/record_conditions.h"
 
-#include <fnmatch.h>
-
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
-#include "checkers/formats/field_audit.h"
 #include "checkers/formats/independent_keys.h"
 #include "checkers/history/failed_cas.h"
 
 namespace assay {
-namespace {
-
-// The word of a condition that holds for `value`, if that may say that a key is absent. A message
-// gets a pattern, because it may differ for each key.
-std::optional<std::string> absence_word(const Value& value, bool may_be_code) {
-  constexpr std::string_view kCodes[] = {"404", "5"};  // of HTTP and gRPC
-  constexpr const char* kPatterns[] = {
-      "*not?found*", "*notfound*", "*not be found*", "*not?exist*", "*notexist*",   "*n't exist*",
-      "*no?such*",   "*nosuch*",   "*no?key*",       "*nokey*",     "*nonode*",     "*no rows*",
-      "*keyerror*",  "*enoent*",   "*absent*",       "*missing*",   "*cache*miss*", "*: nil",
-      "404 *",       "* 404",      "* 404 *"};
-  if (!is_set(value) || (!may_be_code && (value.is_int() || value.is_double())))
-    return std::nullopt;
-  const std::string word = plain_word(key_named(value).text());
-  if (may_be_code && std::ranges::count(kCodes, word) > 0) return word;
-  for (const char* pattern : kPatterns)
-    if (::fnmatch(pattern, word.c_str(), 0) == 0) return pattern;
-  return std::nullopt;
-}
-
-}  // namespace
 
 std::optional<OpType> outcome_named(const Value& word) {
   static const std::pair<Value, OpType> kWords[] = {
@@ -43,16 +19,22 @@ std::optional<OpType> outcome_named(const Value& word) {
   return plain == word ? std::nullopt : outcome_named(plain);
 }
 
-// An outcome yields to one that spells out more of the same word, which could otherwise never hold.
+// A pattern yields to a narrower word for its field, which could otherwise never hold. Where two
+// only overlap, an unknown outcome is safer than a failure.
 bool RecordConditions::holds(const TestedField& one) const {
   if (!one.rule->applies_to(operation_)) return false;
   if (one.value == nullptr || one.rule->role == FieldRole::kInvoke) return one.holds();
-  const size_t fit = one.rule->fit(*one.value);
-  return fit > 0 && std::ranges::none_of(record_.tested(), [&](const TestedField& other) {
-           return &other != &one && other.value == one.value &&
-                  other.rule->role != FieldRole::kInvoke && other.rule->applies_to(operation_) &&
-                  other.rule->fit(*one.value) > fit;
-         });
+  const char* word = one.rule->word_for(*one.value);
+  if (word == nullptr || !is_pattern(word)) return word != nullptr;
+  return std::ranges::none_of(record_.tested(), [&](const TestedField& other) {
+    if (other.value != one.value || other.rule->role == FieldRole::kInvoke ||
+        !other.rule->applies_to(operation_))
+      return false;
+    const char* others = other.rule->word_for(*one.value);
+    return others != nullptr && !pattern_covers(others, word) &&
+           (pattern_covers(word, others) ||
+            (one.rule->role == FieldRole::kFail && other.rule->role == FieldRole::kInfo));
+  });
 }
 
 bool RecordConditions::is_data(std::string_view path) const {
@@ -86,12 +68,13 @@ bool RecordConditions::is_absence_in(std::string_view path) const {
 
 const TestedField* RecordConditions::deciding(bool can_find_nothing) const {
   using enum FieldRole;
-  // Many clients report a missing key as an error. A false flag or an empty result says less,
-  // because a read that timed out has them too.
-  for (const TestedField& one : record_.tested())
-    if (can_find_nothing && one.rule->role == kAbsent && one.value != nullptr &&
-        is_set(*one.value) && !is_data(one.path) && holds(one))
-      return &one;
+  // A word comes before a false flag or an empty result, which a call that timed out has too.
+  for (const FieldRole condition : {kAbsent, kFail, kInfo})
+    for (const TestedField& one : record_.tested())
+      if (one.rule->role == condition && one.value != nullptr && is_set(*one.value) && holds(one) &&
+          (condition == kAbsent ? can_find_nothing && !is_data(one.path)
+                                : !(can_find_nothing && is_absence_in(one.path))))
+        return &one;
   for (const FieldRole condition : {kFail, kInfo, kOk})
     if (const TestedField* one = holding(condition);
         one != nullptr && !(can_find_nothing && is_absence_in(one->path)))
@@ -127,27 +110,6 @@ void RecordConditions::note_cas_failure(const TestedField& decided, FailureWords
   const std::string word = plain_word(key_named(*decided.value).text());
   if (!is_mismatch_error(word) && word != "409" && word != "412")
     words.errors.insert(fmt::format("error={}", decided.path));
-}
-
-void RecordConditions::note_lost_read(OpType outcome, FailureWords& words) const {
-  const auto note = [&](std::string_view path, const Value& value, bool may_be_code) {
-    // An entry that names the operation is taken at its word.
-    const auto names_operation = [&](const TestedField& one) {
-      return one.path == path && !one.rule->operations.empty() && holds(one);
-    };
-    const std::optional<std::string> word = absence_word(value, may_be_code);
-    if (!word || std::ranges::any_of(record_.tested(), names_operation)) return;
-    const std::string condition = fmt::format("{}:{}", path, *word);
-    if (words.absent.empty()) words.first_absence = key_named(value).text();
-    words.absent.insert("absent=" + condition);
-    words.not_absent.insert(
-        fmt::format("{}@{}={}", to_string(outcome), key_named(operation_).text(), condition));
-  };
-  note(record_.path_of(FieldRole::kError), record_[FieldRole::kError], true);
-  for (const TestedField& one : record_.tested())
-    if (one.value != nullptr) note(one.path, *one.value, true);
-  for (const auto& [name, value] : record_.rest())
-    note(name.text(), value, is_named_like_code(name));
 }
 
 std::optional<JsonError> ReturnWords::note(const RecordFields& record, const Value& operation) {

@@ -16,6 +16,7 @@ class RecordConditions {
   RecordConditions(const RecordFields& record, const Value& operation)
       : record_(record), operation_(operation) {}
 
+  bool holds(const TestedField& one) const;
   const TestedField* holding(FieldRole condition) const;  // the first, if any
   bool gives(FieldRole condition) const;                  // for this operation
   // The condition that decides: fail before info before ok. An operation that can find no key is
@@ -23,12 +24,10 @@ class RecordConditions {
   const TestedField* deciding(bool can_find_nothing) const;
   // A word in a field of some outcome, for which no condition holds.
   const TestedField* unnamed_word(bool can_find_nothing) const;
-  // Of the condition by which a cas has failed, and of all that a read without a result says.
+  // Of the condition by which a cas has failed.
   void note_cas_failure(const TestedField& decided, FailureWords& words) const;
-  void note_lost_read(OpType outcome, FailureWords& words) const;
 
  private:
-  bool holds(const TestedField& one) const;
   bool is_data(std::string_view path) const;
   const TestedField* absence() const;
   bool is_absence_in(std::string_view path) const;

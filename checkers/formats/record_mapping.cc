@@ -119,9 +119,9 @@ Result<MappingRule> rule_of(std::string_view entry) {
   MappingRule rule{.role = static_cast<FieldRole>(name - kRoleNames.begin())};
   if (limit != std::string_view::npos) {
     rule.operations = words_in(head.substr(limit + 1));
-    if (!is_condition(rule.role) || rule.role == FieldRole::kInvoke ||
-        std::ranges::count(rule.operations, "") > 0)
-      return wrong(R"(ok, fail, info or absent before "@", and an operation after it)");
+    if ((!is_condition(rule.role) && rule.role != FieldRole::kOld) ||
+        rule.role == FieldRole::kInvoke || std::ranges::count(rule.operations, "") > 0)
+      return wrong(R"(old, ok, fail, info or absent before "@", and an operation after it)");
   }
   std::string_view path = trimmed(entry.substr(sign + 1));
   rule.text = fmt::format("{}={}", head, path);
@@ -212,22 +212,26 @@ bool MappingRule::leads_into(std::string_view path) const {
                              [&](const std::string& one) { return steps_beyond(one, word) > 0; });
 }
 
-size_t MappingRule::fit(const Value& value) const {
-  if (words.empty()) return is_set(value) ? 1 : 0;
+bool is_pattern(std::string_view word) { return word.find('*') != std::string_view::npos; }
+
+bool pattern_covers(const char* pattern, const char* word) {
+  return is_pattern(pattern) && ::fnmatch(pattern, word, 0) == 0;
+}
+
+const char* MappingRule::word_for(const Value& value) const {
+  if (words.empty()) return is_set(value) ? "*" : nullptr;
   const std::string word =
       value.is_string() ? plain_word(value.as_text()) : value.normalized().to_json();
   // Go leaves out a flag that is false. For an outcome that would turn other operations into
   // failures.
   const bool may_be_omitted =
       value.is_null() && (role == FieldRole::kInvoke || role == FieldRole::kAbsent);
-  size_t best = 0;
+  const char* pattern = nullptr;
   for (const std::string& named : words) {
-    if (named == word || (may_be_omitted && named == "false")) return kExactFit;
-    if (const size_t stars = std::ranges::count(named, '*');
-        stars > 0 && is_set(value) && ::fnmatch(named.c_str(), word.c_str(), 0) == 0)
-      best = std::max(best, 1 + named.size() - stars);
+    if (named == word || (may_be_omitted && named == "false")) return named.c_str();
+    if (is_set(value) && pattern_covers(named.c_str(), word.c_str())) pattern = named.c_str();
   }
-  return best;
+  return pattern;
 }
 
 Result<RecordMapping> RecordMapping::parse(std::string_view text, const std::string& source) {

@@ -68,10 +68,9 @@ struct MappingRule {
   bool matches(std::string_view path) const { return alternative_for(path).has_value(); }
   bool applies_to(const Value& operation) const;
   bool leads_into(std::string_view path) const;
-  // How much of the value a condition spells out; 0 if it does not hold. A missing field is null.
-  size_t fit(const Value& value) const;
-  bool holds(const Value& value) const { return fit(value) > 0; }
-  static constexpr size_t kExactFit = SIZE_MAX;
+  // The word by which a condition holds, if any; "*" if it has none. A missing field is null.
+  const char* word_for(const Value& value) const;
+  bool holds(const Value& value) const { return word_for(value) != nullptr; }
 };
 
 class RecordMapping {
@@ -99,6 +98,8 @@ inline constexpr std::string_view kStepAdvice =
 // In lower case, and without the colon of a keyword.
 std::string plain_word(std::string_view text);
 Value in_plain_words(const Value& value);
+bool is_pattern(std::string_view word);
+bool pattern_covers(const char* pattern, const char* word);            // which may be a pattern too
 bool mentions(Symbol field, std::span<const std::string_view> words);  // one of them, in its name
 // Not null, false, 0 or "", which Go writes for a field that is not in use.
 bool is_set(const Value& value);

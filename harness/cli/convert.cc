@@ -9,6 +9,7 @@
 #include "checkers/history/history_io.h"
 #include "checkers/foreign/checking.h"
 #include "checkers/foreign/unused_fields.h"
+#include "checkers/formats/reading_notes.h"
 #include "harness/cli/verbs.h"
 #include "harness/signal_exit.h"
 #include "results/files/files.h"
@@ -72,6 +73,9 @@ Result<void> expect_one_reading(const History& history, HistoryFormat format) {
   std::vector<Doubt> doubts;
   if (format == HistoryFormat::kEdn || history.header().present) doubts = doubts_about_fields(history, Safety::kValid, {});
   if (auto doubt = doubt_about_absences(history, {})) doubts.push_back(std::move(*doubt));
+  if (const auto& errors = history.header().reading->failure_words.errors; !errors.empty())
+    return input_error(fmt::format("{}: expected --map {:.80?}, found none, and the output would not say why a cas has failed",
+                                   history.source(), *errors.begin()));
   if (doubts.empty()) return {};
   return input_error(fmt::format("{}: expected {} or {}, found neither, and the output would settle it by a guess",
                                  history.source(), doubts[0].option, doubts[0].present_option));

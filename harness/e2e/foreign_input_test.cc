@@ -190,10 +190,10 @@ TEST(ForeignInput, EachKindOfFileGetsItsResult) {
        0,
        "1 fail",
        {"--map", "ok=status:200,fail=status:404,fail@get=status:404"}},
-      {"absence-in-messages.csv", 254, R"("absent=error:*not?found*")", {"--map", "fail=error"}},
+      {"absence-in-messages.csv", 254, R"("absent=error:* not found")", {"--map", "fail=error"}},
       {"absence-in-messages.csv", 1, "on k11", {"--map", "fail=error,absent=error:*found*"}},
       {"absence-in-messages.csv", 0, "13 fail", {"--map", "fail@get=error:*found*"}},
-      {"absence-in-two-words.csv", 254, "absent=error:*missing*", {"--map", "fail=error"}},
+      {"absence-in-two-words.csv", 254, "absent=error:missing", {"--map", "fail=error"}},
       {"absence-beside-flag.csv", 254, "absent=http:404", {"--map", "info=ok:false"}},
       {"absence-beside-flag.csv", 1, "INVALID", {"--map", "info=ok:false,absent=http:404"}},
       {"absence-beside-flag.csv", 0, "2 info", {"--map", "info=ok:false,info@get=http:404"}},
@@ -206,9 +206,27 @@ TEST(ForeignInput, EachKindOfFileGetsItsResult) {
        1,
        "INVALID",
        {"--map", "ignore=ok,info=http:*,ok=http:2*,absent=http:404"}},
-      {"absence-beside-status.csv", 254, R"(such as "memcache: cache miss")"},
+      {"absence-beside-status.csv", 254, "absent=error:memcache: cache miss"},
       {"absence-beside-status.csv", 1, "INVALID", {"--map", "absent=error:*miss,info@put=error:*"}},
       {"absence-lookalikes.csv", 0, "2 info", {"--map", "info=error"}},
+      {"absence-in-object.jsonl", 254, "absent=error.statusCode:404", {"--map", "info=ok:false"}},
+      {"absence-in-object.jsonl",
+       1,
+       "INVALID",
+       {"--map", "info=ok:false,absent=error.statusCode:404"}},
+      {"absence-beside-status.csv",
+       1,
+       "INVALID",
+       {"--map", "absent=error:*miss,info=error:memcache: *"}},
+      {"conditional-put.csv", 254, "old@put=if_match", {"--map", "old=if_match"}},
+      {"conditional-put.csv", 1, "INVALID", {"--map", "old@put=if_match"}},
+      {"conditional-put.csv", 0, "VALID", {"--map", "old@cas=if_match"}},
+      {"timeout-beside-flag.csv", 0, "1 info", {"--map", "fail=ok:false,info=error:*timed out"}},
+      {"timeout-beside-flag.csv",
+       0,
+       "1 info",
+       {"--map", "fail=error:rpc error*,info=error:*timed*"}},
+      {"cas-error-object.jsonl", 0, "1 fail", {"--map", "fail=error.code:8"}},
       {"end-beside-id.csv", 254, "return=commit_ms"},
       {"end-in-other-unit.csv", 254, "duration=elapsed_us"},
       {"steps-without-name.jsonl", 254, R"(fields without a role: "ops")"},
@@ -427,6 +445,10 @@ TEST(ForeignInput, ConvertingDoesNotSettleADoubt) {
   };
   EXPECT_EQ(convert_messages("fail=error"), 254);
   EXPECT_EQ(convert_messages("fail@get=error"), 0);
+  const Ended unexplained = run(assay({"convert", input_path("cas-failure-word.csv"), "--to",
+                                       "jsonl", "-o", "-", "--map", "fail=why:not leader"}));
+  EXPECT_EQ(unexplained.code, 254);
+  EXPECT_THAT(unexplained.err, HasSubstr("error=why"));
 }
 
 TEST(ForeignInput, ConvertingKeepsJepsensConventions) {
