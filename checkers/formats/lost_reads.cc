@@ -14,7 +14,7 @@ using Answers = std::set<std::pair<std::string, std::string>>;
 // The word of a condition for all messages like this one, with "*" for the key, for ids and for
 // what has a meaning in a mapping. A number of up to three digits may be a code.
 std::string pattern_for(const Value& value, const Value& key) {
-  const std::string text = plain_word(key_named(value).text());
+  std::string text = plain_word(key_named(value).text());
   if (!value.is_string()) return text;
   const std::string own = plain_word(key_named(key).text());
   const auto is_letter = [&](size_t at) {
