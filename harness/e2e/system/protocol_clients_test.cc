@@ -52,7 +52,7 @@ TEST_F(ProtocolClients, ALeaderOnlyStoreConformsAndMostRequestsReachItsLeader) {
   ASSAY_SKIP_IF(prerequisites::missing_program("redis-server"));
   std::string description = text_of_file(examples_ + "valkey.json");
   description.replace(description.find("valkey-server"), 6, "redis");
-  description.replace(description.find("main 1000"), 9, "main 9000");  // for a busy machine
+  description.replace(description.find("main 2000"), 9, "main 9000");  // for a busy machine
   write("s.json", description);
   expect_valid({"try", "./s.json"});
   expect_valid({"run", "--target", "./s.json", "--nodes", "3", "--nemesis", "none", "--rate", "300",
