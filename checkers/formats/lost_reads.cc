@@ -69,7 +69,9 @@ bool tells_of_outage(const std::string& word) {
       "quorum",  "busy",      "overload", "throttl", "exhaust", "cancel",  "eof",
       "dial ",   "network",   "unreach",  "broken",  "closed",  "abort",   "408",
       "429",     "500",       "502",      "503",     "504",     "too many"};
-  return mentions(Symbol(word), kWords);
+  // Such a message may also name the connection or the leader that has answered.
+  constexpr std::string_view kUnless[] = {"not found", "notfound", "not_found", "not exist", "404"};
+  return mentions(Symbol(word), kWords) && !mentions(Symbol(word), kUnless);
 }
 
 bool tells_of_absence(const std::string& word) {
