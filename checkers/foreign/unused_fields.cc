@@ -31,6 +31,10 @@ class Suspect {
     if (could_mark_absence(false)) add("absent", ":false");
     if (is_invalid_ && could_mark_unknown()) add("info");
     if (is_invalid_ && could_be_result()) add("output");
+    if (is_invalid_)
+      if (auto entries = as_mark_of_no_effect()) all.push_back({*entries});
+    if (!is_invalid_)
+      if (const auto write = write_that_could_compare()) add(fmt::format("old@{}", write->text()));
     for (const auto& [role, field] : history_.header().reading->passed_over)
       if (field == field_) add(role);
     return all;
@@ -130,6 +134,55 @@ class Suspect {
     return marks_change && spares_some;
   }
 
+  // Many stores reject a change without an error, and say so with false or a count of 0, as in
+  // "UPDATE 0". Changes have one other value in such a field.
+  std::optional<std::string> as_mark_of_no_effect() const {
+    constexpr size_t kWordsMax = 8;
+    std::set<std::string> of_no_effect, of_effect, of_others;
+    std::set<std::string_view> rejected;
+    for (size_t id = 0; id < history_.size(); ++id) {
+      const Operation op = history_[id];
+      const Value value = of(op);
+      if (op.type() != OpType::kOk) continue;
+      if (!value.is_null() && !value.is_scalar()) return std::nullopt;
+      const std::string word = value.is_null() ? "null" : plain_word(key_named(value).text());
+      if (value.is_null() || is_read_name(op.f())) {
+        // Where a field says the outcome, a missing word must not make a failure ok.
+        if (!value.is_null() || history_.header().reading->assumes_outcomes) of_others.insert(word);
+      } else if (word == "false" || word == "0" || word.ends_with(" 0")) {
+        of_no_effect.insert(word);
+        rejected.insert(op.f().text());
+      } else {
+        of_effect.insert(word);
+      }
+      if (of_effect.size() > 1 || of_others.size() > kWordsMax) return std::nullopt;
+    }
+    if (of_no_effect.size() != 1 || of_effect.empty() || is_named_like_participant(field_))
+      return std::nullopt;
+    of_others.merge(of_effect);
+    return fmt::format("fail@{0}={1}:{2},ok={1}:{3}", fmt::join(rejected, "|"), field_.text(),
+                       *of_no_effect.begin(), fmt::join(of_others, "|"));
+  }
+
+  // A conditional write, as with HTTP's If-Match, mostly names the value that it replaces.
+  std::optional<Symbol> write_that_could_compare() const {
+    std::map<Symbol, Value> last_written;  // by key
+    std::optional<Symbol> write;
+    size_t marked = 0, fitting = 0;
+    for (size_t id = 0; id < history_.size(); ++id) {
+      const Operation op = history_[id];
+      const Value value = of(op);
+      if (is_set(value) && is_read_name(op.f())) return std::nullopt;
+      if (op.type() == OpType::kFail || !needs_argument(op.f())) continue;
+      const Value before = std::exchange(last_written[op.key()], op.argument());
+      if (op.type() != OpType::kOk || !is_set(value)) continue;
+      write = op.f();
+      ++marked;
+      fitting += value == before && value != op.argument();
+    }
+    return 2 * fitting >= marked ? write : std::nullopt;
+  }
+
   // It is only on reads that have no value.
   bool could_be_result() const {
     bool is_on_read = false;
@@ -155,7 +208,7 @@ std::vector<Doubt> doubts_about_fields(const History& history, Safety safety,
   for (const Symbol field : history.header().reading->unused)
     for (const Rereading& other : Suspect(history, field, safety == Safety::kInvalid).meanings())
       doubts.push_back(
-          {fmt::format("--map {:.80?}{}", other.entry, other.order ? " --order time" : ""),
+          {fmt::format("--map {:.200?}{}", other.entry, other.order ? " --order time" : ""),
            fmt::format("--map {:.80?}", fmt::format("ignore={}", field.text())),
            std::bind_front(check_again, other), is_named_like_key(field)});
   return doubts;

@@ -12,6 +12,7 @@
 #include "checkers/formats/independent_keys.h"
 #include "checkers/formats/time_units.h"
 #include "checkers/formats/timestamp.h"
+#include "checkers/history/failed_cas.h"
 #include "checkers/history/time_order.h"
 
 namespace assay {
@@ -69,6 +70,14 @@ Value sum_of(const Value& time, const Value& duration) {
   };
   const double sum = number(time) + number(duration);
   return std::isfinite(sum) ? Value(sum) : Value();
+}
+
+// An error without a class would make every failed cas a mismatch.
+Value with_class(const Value& error) {
+  if (!error.is_object() || !error["class"].is_null() || !error["type"].is_null()) return error;
+  for (const auto& [name, word] : error.as_object())
+    if (word.is_string() && is_set(word) && is_mismatch_error(word.as_text())) return word;
+  return error.to_json();
 }
 
 // The number at the end of "client-3"; -1 if there is none.
@@ -391,8 +400,8 @@ std::optional<JsonError> ForeignFields::take_outcome(const Call& call, bool has_
     return JsonError{
         1,
         fmt::format(
-            R"x("ok", "fail" (had no effect) or "info" (may have had one) for each word in {:.60?})x",
-            other->path),
+            R"x({}"ok", "fail" (had no effect) or "info" (may have had one) for each word in {:.60?})x",
+            can_find_nothing ? R"("absent" (found no key), )" : "", other->path),
         fmt::format("{:.60} in a {}", other->value->to_json(), key_named(call.name.f).text()) +
             record_.advice(
                 fmt::format("OUTCOME={}:{}", other->path, key_named(*other->value).text()))};
@@ -503,10 +512,7 @@ std::optional<JsonError> ForeignFields::make_line(const Call& call, const Answer
                                  {Symbol("key"), call.key},
                                  {Symbol("time"), time}});
   if (answer.value) members.emplace_back(Symbol("value"), *answer.value);
-  // An error without a class would make a failed cas a mismatch.
-  const bool lacks_class = error.is_object() && error["class"].is_null() && error["type"].is_null();
-  if (has_error)
-    members.emplace_back(Symbol("error"), lacks_class ? Value(error.to_json()) : error);
+  if (has_error) members.emplace_back(Symbol("error"), with_class(error));
   std::optional<JsonError> wrong = read_line(std::move(members), columns, line);
   if (wrong && call.name.f.is_int())
     wrong->found += "; name numbered operations as in --rename 0=get,1=put";

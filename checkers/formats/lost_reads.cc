@@ -63,20 +63,22 @@ Answers answers_in(const RecordFields& record, const Value& key) {
   return answers;
 }
 
-bool tells_of_outage(const std::string& word) {
+bool tells_of_other_cause(const std::string& word) {
   constexpr std::string_view kWords[] = {
-      "timeout", "timed out", "deadline", "unavail", "refused", "conn",    "leader",
-      "quorum",  "busy",      "overload", "throttl", "exhaust", "cancel",  "eof",
-      "dial ",   "network",   "unreach",  "broken",  "closed",  "abort",   "408",
-      "429",     "500",       "502",      "503",     "504",     "too many"};
-  // Such a message may also name the connection or the leader that has answered.
-  constexpr std::string_view kUnless[] = {"not found", "notfound", "not_found", "not exist", "404"};
-  return mentions(Symbol(word), kWords) && !mentions(Symbol(word), kUnless);
+      "timeout", "timed out", "deadline", "unavail",  "refused", "conn", "leader", "quorum",
+      "busy",    "overload",  "throttl",  "exhaust",  "cancel",  "eof",  "dial ",  "network",
+      "unreach", "broken",    "closed",   "abort",    "408",     "429",  "500",    "502",
+      "503",     "504",       "too many", "conflict", "409"};
+  return mentions(Symbol(word), kWords);
 }
 
+// Nothing excuses such an answer: it may come with a 500, name the connection that has brought it,
+// or be what an update of a missing key gets too.
 bool tells_of_absence(const std::string& word) {
-  constexpr std::string_view kWords[] = {"404",    "found", "exist", "absent", "miss",
-                                         "enoent", "such",  "key",   "node",   "nil"};
+  constexpr std::string_view kWords[] = {"404",       "not found", "notfound",   "not_found",
+                                         "not exist", "n't exist", "absent",     "cache miss",
+                                         "enoent",    "no such",   "nosuch",     "no_such",
+                                         "no rows",   "nonode",    "unknown key"};
   return mentions(Symbol(word), kWords);
 }
 
@@ -84,23 +86,22 @@ bool tells_of_absence(const std::string& word) {
 
 void LostReads::note_read(const RecordFields& record, const Value& operation, const Value& key,
                           OpType outcome) {
-  const Answers answers = answers_in(record, key);
-  if (std::ranges::any_of(answers, tells_of_outage, &Answer::second)) return;
-  // An entry is taken at its word if it names the operation, or spells out an unsuspicious answer.
+  Answers answers = answers_in(record, key);
+  if (std::ranges::any_of(answers, tells_of_other_cause, &Answer::second))
+    std::erase_if(answers, [](const Answer& one) { return !tells_of_absence(one.second); });
+  // An entry is taken at its word if it names the operation.
   const RecordConditions conditions(record, operation);
-  for (const TestedField& one : record.tested()) {
-    if (one.value == nullptr || one.value->is_bool() || one.rule->role == FieldRole::kInvoke ||
-        !conditions.holds(one) || outcome_named(*one.value))
-      continue;
-    const std::string word(one.rule->word_for(*one.value));
-    if (!one.rule->operations.empty() || (!is_pattern(word) && !tells_of_absence(word))) return;
-  }
+  for (const TestedField& one : record.tested())
+    if (!one.rule->operations.empty() && one.value != nullptr && !one.value->is_bool() &&
+        one.rule->role != FieldRole::kInvoke && conditions.holds(one) && !outcome_named(*one.value))
+      return;
   for (const Answer& answer : answers)
     of_reads_[answer].insert(fmt::format("{}@{}", to_string(outcome), key_named(operation).text()));
 }
 
 void LostReads::note_write(const RecordFields& record, const Value& key) {
-  of_writes_.merge(answers_in(record, key));
+  for (const Answer& answer : answers_in(record, key))
+    if (!tells_of_absence(answer.second)) of_writes_.insert(answer);
 }
 
 void LostReads::describe(FailureWords& words) const {

@@ -1,6 +1,6 @@
 // Many clients report a missing key as an error, in words that no list could hold. So every answer
-// that only reads have got may mean that, unless it tells of an outage. Private to the readers of
-// histories.
+// that only reads have got may mean that, unless it tells of another cause. Private to the readers
+// of histories.
 #pragma once
 
 #include <map>

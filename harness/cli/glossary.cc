@@ -184,7 +184,8 @@ const std::vector<GlossaryEntry>& glossary() {
        "record is an invoke, ok, fail or info, or when a read found its key absent; without\n"
        ":WORD, whenever the field is set. records=FIELD names their list in one object, and\n"
        "ignore=FIELD drops a field. A dot leads into an object, * stands for any name, and |\n"
-       "separates alternatives. step.f, step.key and step.value name the fields of a\n"
+       "separates alternatives. In a WORD, * stands for any text. fail@cas= or old@put= limits\n"
+       "an entry to one operation. step.f, step.key and step.value name the fields of a\n"
        "transaction's steps, if those are objects.\n"
        "Next: `assay check FILE --map 'f=input.kind,return=ret,info=ok:false'`.\n"},
       {"history",
