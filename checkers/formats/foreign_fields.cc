@@ -72,11 +72,16 @@ Value sum_of(const Value& time, const Value& duration) {
   return std::isfinite(sum) ? Value(sum) : Value();
 }
 
+bool names_mismatch(const Value& word) {
+  return word.is_string() && is_set(word) && is_mismatch_error(plain_word(word.as_text()));
+}
+
 // An error without a class would make every failed cas a mismatch.
 Value with_class(const Value& error) {
+  if (names_mismatch(error)) return in_plain_words(error);
   if (!error.is_object() || !error["class"].is_null() || !error["type"].is_null()) return error;
   for (const auto& [name, word] : error.as_object())
-    if (word.is_string() && is_set(word) && is_mismatch_error(word.as_text())) return word;
+    if (names_mismatch(word)) return in_plain_words(word);
   return error.to_json();
 }
 
