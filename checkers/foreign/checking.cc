@@ -157,10 +157,12 @@ std::vector<Doubt> doubts_about(const History& history, Safety safety, const std
   if (history.header().reading) {
     doubts = doubts_about_fields(history, safety, check_again);
     if (auto doubt = doubt_about_pairs(history, safety, check_again)) doubts.push_back(std::move(*doubt));
-    if (auto doubt = doubt_about_absences(history, check_again); doubt && safety == Safety::kValid)
+    const FailureWords& words = history.header().reading->failure_words;
+    // A read of nothing can only spoil a history, and an unknown outcome only mend it.
+    if (auto doubt = doubt_about(safety == Safety::kValid ? words.absent : words.unknown, check_again))
       doubts.push_back(std::move(*doubt));
     if (safety == Safety::kInvalid && !conventions.failed_cas_observes)
-      for (const std::string& entry : history.header().reading->failure_words.errors)
+      for (const std::string& entry : words.errors)
         doubts.push_back({fmt::format("--map {:.80?}", entry), "--failed-cas observe",
                           std::bind_front(check_again, Rereading{entry})});
   }

@@ -5,7 +5,6 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/facts.h"
-#include "checkers/formats/reading_notes.h"
 #include "checkers/formats/record_mapping.h"
 #include "checkers/program/workload_program.h"
 
@@ -33,20 +32,18 @@ TriedReading try_reading(const Result<History>& history, Budget budget,
 }
 
 // All words at once, because two reads may contradict each other while each fits alone.
-std::optional<Doubt> doubt_about_absences(const History& history, const CheckAgain& check_again) {
-  const FailureWords& words = history.header().reading->failure_words;
-  if (words.absent.empty()) return std::nullopt;
-  const std::string absent = fmt::to_string(fmt::join(words.absent, ","));
-  const std::string not_absent = fmt::to_string(fmt::join(words.not_absent, ","));
-  const auto check = [check_again, absent] {
-    TriedReading tried = check_again({absent});
+std::optional<Doubt> doubt_about(const SecondMeaning& meaning, const CheckAgain& check_again) {
+  if (meaning.entries.empty()) return std::nullopt;
+  const std::string entries = fmt::to_string(fmt::join(meaning.entries, ","));
+  const auto check = [check_again, entries] {
+    TriedReading tried = check_again({entries});
     // The file may only lack entries for the field's other words.
     tried.ran_out |= tried.safety == Safety::kUnknown;
     return tried;
   };
-  return Doubt{fmt::format("--map {:.400?}", absent),
-               fmt::format("--map {:.400?}{}", not_absent,
-                           words.absent.size() > 1 ? " (choose for each answer)" : ""),
+  return Doubt{fmt::format("--map {:.400?}", entries),
+               fmt::format("--map {:.400?}{}", fmt::to_string(fmt::join(meaning.ruled_out_by, ",")),
+                           meaning.entries.size() > 1 ? " (choose for each answer)" : ""),
                check};
 }
 

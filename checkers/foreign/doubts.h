@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "checkers/checker.h"
+#include "checkers/formats/reading_notes.h"
 #include "checkers/history/history_io.h"
 
 namespace assay {
@@ -42,9 +43,8 @@ struct Rereading {
 };
 using CheckAgain = std::function<TriedReading(const Rereading&)>;
 
-// For a history with reading notes: a word that the mapping calls a read's failure may say that
-// the key is absent.
-std::optional<Doubt> doubt_about_absences(const History& history, const CheckAgain& check_again);
+// Empty if it has no entries.
+std::optional<Doubt> doubt_about(const SecondMeaning& meaning, const CheckAgain& check_again);
 
 bool is_named_like_key(Symbol field);
 bool is_named_like_participant(Symbol field);  // a server or a client

@@ -31,8 +31,7 @@ class Suspect {
     if (could_mark_absence(false)) add("absent", ":false");
     if (is_invalid_ && could_mark_unknown()) add("info");
     if (is_invalid_ && could_be_result()) add("output");
-    if (is_invalid_)
-      if (auto entries = as_mark_of_no_effect()) all.push_back({*entries});
+    if (auto entries = as_mark_of_no_effect()) all.push_back({*entries});
     if (!is_invalid_)
       if (const auto write = write_that_could_compare()) add(fmt::format("old@{}", write->text()));
     for (const auto& [role, field] : history_.header().reading->passed_over)
@@ -158,6 +157,12 @@ class Suspect {
       if (of_effect.size() > 1 || of_others.size() > kWordsMax) return std::nullopt;
     }
     if (of_no_effect.size() != 1 || of_effect.empty() || is_named_like_participant(field_))
+      return std::nullopt;
+    // Any other count, such as that of retries, would spoil a valid history too.
+    constexpr std::string_view kEffects[] = {"row",   "affect", "match",   "modif",
+                                             "updat", "chang",  "appl",    "swap",
+                                             "succe", "commit", "written", "stored"};
+    if (!is_invalid_ && !mentions(field_, kEffects) && !of_no_effect.begin()->ends_with(" 0"))
       return std::nullopt;
     of_others.merge(of_effect);
     return fmt::format("fail@{0}={1}:{2},ok={1}:{3}", fmt::join(rejected, "|"), field_.text(),

@@ -422,9 +422,9 @@ std::optional<JsonError> ForeignFields::take_outcome(const Call& call, bool has_
     if (call.name.f.is_string()) omitted_flags_.note(record_, call.name.f.as_symbol(), *type);
     keeps_a_read_ |= call.name.has_result && type == OpType::kOk;
     if (type != OpType::kOk && call.name.has_result)
-      lost_reads_.note_read(record_, call.name.f, call.key, *type);
-    if (type != OpType::kOk && needs_argument(key_named(call.name.f)))
-      lost_reads_.note_write(record_, call.key);
+      failure_answers_.note_read(record_, call.name.f, call.key, *type);
+    if (type != OpType::kOk && !call.name.has_result)
+      failure_answers_.note_change(record_, call.name.f, call.key, *type);
     return std::nullopt;
   }
   const FieldRole telling = word.is_null() ? kError : kType;
@@ -665,7 +665,7 @@ void ForeignFields::describe(ReadingNotes& notes) const {
   record_.describe(notes);
   notes.assumes_outcomes = assumes_outcomes_;
   notes.failure_words = failure_words_;
-  lost_reads_.describe(notes.failure_words);
+  failure_answers_.describe(notes.failure_words);
   notes.splits_sessions = lacks_process_ || omits_process_;
   for (const auto& [name, number] : process_numbers_) notes.process_names.emplace(number, name);
 }

@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "checkers/base/json_parser.h"
+#include "checkers/formats/failure_answers.h"
 #include "checkers/formats/field_audit.h"
-#include "checkers/formats/lost_reads.h"
 #include "checkers/formats/record_conditions.h"
 #include "checkers/formats/step_fields.h"
 #include "checkers/history/history_io.h"
@@ -106,7 +106,7 @@ class ForeignFields {
   OmittedFlags omitted_flags_;
   ReturnWords return_words_;
   FailureWords failure_words_;
-  LostReads lost_reads_;
+  FailureAnswers failure_answers_;
   std::array<Value, 3> converted_steps_;
   std::vector<std::pair<Symbol, Symbol>> operation_names_;
   std::vector<std::pair<Value, Name>> names_;

@@ -15,11 +15,16 @@ namespace assay {
 // them a guess.
 enum class PairGuess : uint8_t { kNone, kSplit, kWhole };
 
+struct SecondMeaning {
+  std::set<std::string> entries;       // such as "absent=code:404"
+  std::set<std::string> ruled_out_by;  // such as "fail@get=code:404"
+};
+
 // Entries that would give another meaning to words which the mapping calls failures.
 struct FailureWords {
-  std::set<std::string> errors;      // "error=reason": a failed cas has not compared
-  std::set<std::string> absent;      // "absent=code:404": a read has found no key
-  std::set<std::string> not_absent;  // "fail@get=code:404", which rules that out
+  std::set<std::string> errors;  // "error=reason": a failed cas has not compared
+  SecondMeaning absent;          // a read has found no key
+  SecondMeaning unknown;         // a change may have had an effect
 };
 
 struct ReadingNotes {

@@ -19,6 +19,12 @@ std::optional<OpType> outcome_named(const Value& word) {
   return plain == word ? std::nullopt : outcome_named(plain);
 }
 
+bool tells_of_lost_answer(std::string_view word) {
+  constexpr std::string_view kWords[] = {"timeout", "timed out", "timedout", "deadline", "504",
+                                         "reset",   "broken",    "closed",   "cancel",   "eof"};
+  return mentions(Symbol(word), kWords);
+}
+
 // A pattern yields to a narrower word for its field, which could otherwise never hold. Where two
 // only overlap, an unknown outcome is safer than a failure.
 bool RecordConditions::holds(const TestedField& one) const {
@@ -66,6 +72,15 @@ bool RecordConditions::is_absence_in(std::string_view path) const {
   });
 }
 
+// An `info` that names a timeout.
+const TestedField* RecordConditions::lost_answer() const {
+  for (const TestedField& one : record_.tested())
+    if (one.rule->role == FieldRole::kInfo && one.value != nullptr && holds(one) &&
+        tells_of_lost_answer(one.rule->word_for(*one.value)))
+      return &one;
+  return nullptr;
+}
+
 const TestedField* RecordConditions::deciding(bool can_find_nothing) const {
   using enum FieldRole;
   // A word comes before a false flag or an empty result, which a call that timed out has too.
@@ -73,8 +88,12 @@ const TestedField* RecordConditions::deciding(bool can_find_nothing) const {
     for (const TestedField& one : record_.tested())
       if (one.rule->role == condition && one.value != nullptr && is_set(*one.value) && holds(one) &&
           (condition == kAbsent ? can_find_nothing && !is_data(one.path)
-                                : !(can_find_nothing && is_absence_in(one.path))))
-        return &one;
+                                : !(can_find_nothing && is_absence_in(one.path)))) {
+        // A timeout has the general status of an error too.
+        const bool may_yield = condition == kFail && one.rule->operations.empty();
+        const TestedField* lost = may_yield ? lost_answer() : nullptr;
+        return lost != nullptr ? lost : &one;
+      }
   for (const FieldRole condition : {kFail, kInfo, kOk})
     if (const TestedField* one = holding(condition);
         one != nullptr && !(can_find_nothing && is_absence_in(one->path)))

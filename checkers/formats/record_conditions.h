@@ -10,6 +10,9 @@
 
 namespace assay {
 
+// The client has stopped waiting or lost its connection, so it cannot know the outcome.
+bool tells_of_lost_answer(std::string_view word);
+
 class RecordConditions {
  public:
   // Both must outlive it.
@@ -30,6 +33,7 @@ class RecordConditions {
  private:
   bool is_data(std::string_view path) const;
   const TestedField* absence() const;
+  const TestedField* lost_answer() const;
   bool is_absence_in(std::string_view path) const;
 
   const RecordFields& record_;

@@ -72,10 +72,12 @@ Result<void> expect_one_reading(const History& history, HistoryFormat format) {
   if (!history.header().reading) return {};
   std::vector<Doubt> doubts;
   if (format == HistoryFormat::kEdn || history.header().present) doubts = doubts_about_fields(history, Safety::kValid, {});
-  if (auto doubt = doubt_about_absences(history, {})) doubts.push_back(std::move(*doubt));
-  if (const auto& errors = history.header().reading->failure_words.errors; !errors.empty())
+  const FailureWords& words = history.header().reading->failure_words;
+  for (const SecondMeaning* meaning : {&words.absent, &words.unknown})
+    if (auto doubt = doubt_about(*meaning, {})) doubts.push_back(std::move(*doubt));
+  if (!words.errors.empty())
     return input_error(fmt::format("{}: expected --map {:.80?}, found none, and the output would not say why a cas has failed",
-                                   history.source(), *errors.begin()));
+                                   history.source(), *words.errors.begin()));
   if (doubts.empty()) return {};
   return input_error(fmt::format("{}: expected {} or {}, found neither, and the output would settle it by a guess",
                                  history.source(), doubts[0].option, doubts[0].present_option));

@@ -1,4 +1,4 @@
-#include "checkers/formats/lost_reads.h"
+#include "checkers/formats/failure_answers.h"
 
 #include <algorithm>
 
@@ -42,12 +42,18 @@ bool is_named_like_answer(std::string_view path) {
   return mentions(name, kWords) || is_named_like_code(name);
 }
 
+// A flag, or a word such as "fail", only repeats the outcome.
+bool is_answer(const Value& value) {
+  return value.is_scalar() && !value.is_bool() &&
+         (!outcome_named(value) || in_plain_words(value) == Value("timeout"));
+}
+
 void collect(const std::string& path, const Value& value, const Value& key, Answers& answers) {
   if (value.is_object()) {
     for (const auto& [name, inner] : value.as_object())
       if (is_named_like_answer(name.text()) || name.text() == "name" || name.text() == "type")
         collect(fmt::format("{}.{}", path, name.text()), inner, key, answers);
-  } else if (value.is_scalar() && is_set(value) && !value.is_bool() && !outcome_named(value)) {
+  } else if (is_set(value) && is_answer(value)) {
     answers.emplace(path, pattern_for(value, key));
   }
 }
@@ -65,11 +71,10 @@ Answers answers_in(const RecordFields& record, const Value& key) {
 
 bool tells_of_other_cause(const std::string& word) {
   constexpr std::string_view kWords[] = {
-      "timeout", "timed out", "deadline", "unavail",  "refused", "conn", "leader", "quorum",
-      "busy",    "overload",  "throttl",  "exhaust",  "cancel",  "eof",  "dial ",  "network",
-      "unreach", "broken",    "closed",   "abort",    "408",     "429",  "500",    "502",
-      "503",     "504",       "too many", "conflict", "409"};
-  return mentions(Symbol(word), kWords);
+      "unavail", "refused", "conn",  "leader",  "quorum",   "busy",     "overload",
+      "throttl", "exhaust", "dial ", "network", "unreach",  "abort",    "408",
+      "429",     "500",     "502",   "503",     "too many", "conflict", "409"};
+  return tells_of_lost_answer(word) || mentions(Symbol(word), kWords);
 }
 
 // Nothing excuses such an answer: it may come with a 500, name the connection that has brought it,
@@ -82,40 +87,59 @@ bool tells_of_absence(const std::string& word) {
   return mentions(Symbol(word), kWords);
 }
 
+// An entry is taken at its word if it names the operation.
+bool is_confirmed(const RecordFields& record, const Value& operation) {
+  const RecordConditions conditions(record, operation);
+  return std::ranges::any_of(record.tested(), [&](const TestedField& one) {
+    return !one.rule->operations.empty() && one.rule->role != FieldRole::kInvoke &&
+           one.value != nullptr && is_answer(*one.value) && conditions.holds(one);
+  });
+}
+
+std::string entry_for(OpType outcome, const Value& operation) {
+  return fmt::format("{}@{}", to_string(outcome), key_named(operation).text());
+}
+
 }  // namespace
 
-void LostReads::note_read(const RecordFields& record, const Value& operation, const Value& key,
-                          OpType outcome) {
+void FailureAnswers::note_read(const RecordFields& record, const Value& operation, const Value& key,
+                               OpType outcome) {
+  if (is_confirmed(record, operation)) return;
   Answers answers = answers_in(record, key);
   if (std::ranges::any_of(answers, tells_of_other_cause, &Answer::second))
     std::erase_if(answers, [](const Answer& one) { return !tells_of_absence(one.second); });
-  // An entry is taken at its word if it names the operation.
-  const RecordConditions conditions(record, operation);
-  for (const TestedField& one : record.tested())
-    if (!one.rule->operations.empty() && one.value != nullptr && !one.value->is_bool() &&
-        one.rule->role != FieldRole::kInvoke && conditions.holds(one) && !outcome_named(*one.value))
-      return;
-  for (const Answer& answer : answers)
-    of_reads_[answer].insert(fmt::format("{}@{}", to_string(outcome), key_named(operation).text()));
+  for (const Answer& answer : answers) of_reads_[answer].insert(entry_for(outcome, operation));
 }
 
-void LostReads::note_write(const RecordFields& record, const Value& key) {
-  for (const Answer& answer : answers_in(record, key))
-    if (!tells_of_absence(answer.second)) of_writes_.insert(answer);
-}
-
-void LostReads::describe(FailureWords& words) const {
-  constexpr size_t kWordsMax = 32;  // beyond them, the entries are about whole fields
-  const auto is_of_reads = [&](const auto& one) { return !of_writes_.contains(one.first); };
-  const bool has_many =
-      static_cast<size_t>(std::ranges::count_if(of_reads_, is_of_reads)) > kWordsMax;
-  for (const auto& [answer, outcomes] : of_reads_) {
-    if (of_writes_.contains(answer)) continue;
-    const std::string condition = has_many ? answer.first : answer.first + ":" + answer.second;
-    words.absent.insert("absent=" + condition);
-    for (const std::string& outcome : outcomes)
-      words.not_absent.insert(fmt::format("{}={}", outcome, condition));
+void FailureAnswers::note_change(const RecordFields& record, const Value& operation,
+                                 const Value& key, OpType outcome) {
+  const bool is_in_doubt = outcome == OpType::kFail && !is_confirmed(record, operation);
+  for (const Answer& answer : answers_in(record, key)) {
+    if (needs_argument(key_named(operation)) && !tells_of_absence(answer.second))
+      of_writes_.insert(answer);
+    if (is_in_doubt && tells_of_lost_answer(answer.second))
+      of_lost_changes_[answer].insert(entry_for(outcome, operation));
   }
+}
+
+SecondMeaning FailureAnswers::meaning_of(const Outcomes& answers, std::string_view role) {
+  constexpr size_t kWordsMax = 32;  // beyond them, the entries are about whole fields
+  SecondMeaning meaning;
+  for (const auto& [answer, outcomes] : answers) {
+    const auto& [field, word] = answer;
+    const std::string condition = answers.size() > kWordsMax ? field : field + ":" + word;
+    meaning.entries.insert(fmt::format("{}={}", role, condition));
+    for (const std::string& outcome : outcomes)
+      meaning.ruled_out_by.insert(fmt::format("{}={}", outcome, condition));
+  }
+  return meaning;
+}
+
+void FailureAnswers::describe(FailureWords& words) const {
+  Outcomes only_of_reads = of_reads_;
+  for (const Answer& answer : of_writes_) only_of_reads.erase(answer);
+  words.absent = meaning_of(only_of_reads, "absent");
+  words.unknown = meaning_of(of_lost_changes_, "info");
 }
 
 }  // namespace assay
