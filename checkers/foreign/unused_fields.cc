@@ -134,10 +134,10 @@ class Suspect {
   }
 
   // Many stores reject a change without an error, and say so with false or a count of 0, as in
-  // "UPDATE 0". Changes have one other value in such a field.
+  // "UPDATE 0". Changes have one other flag or count in such a field.
   std::optional<std::string> as_mark_of_no_effect() const {
-    constexpr size_t kWordsMax = 8;
-    std::set<std::string> of_no_effect, of_effect, of_others;
+    constexpr size_t kWordsMax = 12;
+    std::set<std::string> of_no_effect, effects, of_others;
     std::set<std::string_view> rejected;
     for (size_t id = 0; id < history_.size(); ++id) {
       const Operation op = history_[id];
@@ -152,11 +152,13 @@ class Suspect {
         of_no_effect.insert(word);
         rejected.insert(op.f().text());
       } else {
-        of_effect.insert(word);
+        effects.insert(word.substr(word.rfind(' ') + 1));
+        of_others.insert(word);
       }
-      if (of_effect.size() > 1 || of_others.size() > kWordsMax) return std::nullopt;
+      if (effects.size() > 1 || of_no_effect.size() + of_others.size() > kWordsMax)
+        return std::nullopt;
     }
-    if (of_no_effect.size() != 1 || of_effect.empty() || is_named_like_participant(field_))
+    if (of_no_effect.empty() || effects.empty() || is_named_like_participant(field_))
       return std::nullopt;
     // Any other count, such as that of retries, would spoil a valid history too.
     constexpr std::string_view kEffects[] = {"row",   "affect", "match",   "modif",
@@ -164,9 +166,8 @@ class Suspect {
                                              "succe", "commit", "written", "stored"};
     if (!is_invalid_ && !mentions(field_, kEffects) && !of_no_effect.begin()->ends_with(" 0"))
       return std::nullopt;
-    of_others.merge(of_effect);
     return fmt::format("fail@{0}={1}:{2},ok={1}:{3}", fmt::join(rejected, "|"), field_.text(),
-                       *of_no_effect.begin(), fmt::join(of_others, "|"));
+                       fmt::join(of_no_effect, "|"), fmt::join(of_others, "|"));
   }
 
   // A conditional write, as with HTTP's If-Match, mostly names the value that it replaces.

@@ -71,9 +71,8 @@ Answers answers_in(const RecordFields& record, const Value& key) {
 
 bool tells_of_other_cause(const std::string& word) {
   constexpr std::string_view kWords[] = {
-      "unavail", "refused", "conn",  "leader",  "quorum",   "busy",     "overload",
-      "throttl", "exhaust", "dial ", "network", "unreach",  "abort",    "408",
-      "429",     "500",     "502",   "503",     "too many", "conflict", "409"};
+      "refused", "conn",  "leader", "quorum", "busy", "overload", "throttl",  "exhaust",  "dial ",
+      "unreach", "abort", "408",    "429",    "500",  "503",      "too many", "conflict", "409"};
   return tells_of_lost_answer(word) || mentions(Symbol(word), kWords);
 }
 

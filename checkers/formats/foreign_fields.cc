@@ -419,7 +419,7 @@ std::optional<JsonError> ForeignFields::take_outcome(const Call& call, bool has_
   }
   if (type && type != OpType::kInvoke) {
     answer.type = *type;
-    if (call.name.f.is_string()) omitted_flags_.note(record_, call.name.f.as_symbol(), *type);
+    if (call.name.f.is_string()) condition_audit_.note(record_, call.name.f.as_symbol(), *type);
     keeps_a_read_ |= call.name.has_result && type == OpType::kOk;
     if (type != OpType::kOk && call.name.has_result)
       failure_answers_.note_read(record_, call.name.f, call.key, *type);

@@ -49,7 +49,7 @@ class ForeignFields {
   bool respell(Op& op);
 
   const RecordFields& fields() const { return record_; }
-  const OmittedFlags& omitted_flags() const { return omitted_flags_; }
+  const ConditionAudit& condition_audit() const { return condition_audit_; }
   bool has_timestamps() const { return has_timestamps_; }
   bool has_return_field() const { return has_return_field_; }  // in some whole operation
   // A condition that discarded a read, if no read is left.
@@ -103,7 +103,7 @@ class ForeignFields {
   const ReadOptions& options_;
   RecordFields record_;
   StepFields step_fields_;
-  OmittedFlags omitted_flags_;
+  ConditionAudit condition_audit_;
   ReturnWords return_words_;
   FailureWords failure_words_;
   FailureAnswers failure_answers_;

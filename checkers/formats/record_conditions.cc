@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
+#include "checkers/formats/field_audit.h"
 #include "checkers/formats/independent_keys.h"
 #include "checkers/history/failed_cas.h"
 
@@ -20,8 +21,10 @@ std::optional<OpType> outcome_named(const Value& word) {
 }
 
 bool tells_of_lost_answer(std::string_view word) {
-  constexpr std::string_view kWords[] = {"timeout", "timed out", "timedout", "deadline", "504",
-                                         "reset",   "broken",    "closed",   "cancel",   "eof"};
+  constexpr std::string_view kWords[] = {
+      "timeout", "timed out",     "timedout", "deadline",  "cancel",     "reset",
+      "broken",  "closed",        "lost",     "gone away", "disconnect", "hang up",
+      "eof",     "end of stream", "network",  "unavail",   "502",        "504"};
   return mentions(Symbol(word), kWords);
 }
 
@@ -149,7 +152,14 @@ std::string outcome_advice(const RecordFields& record, std::string_view path) {
       fmt::format("ok={0}:WORD,fail={0}:WORD,info={0}:WORD,absent={0}:WORD", path));
 }
 
-void OmittedFlags::note(const RecordFields& record, Symbol operation, OpType outcome) {
+void ConditionAudit::note(const RecordFields& record, Symbol operation, OpType outcome) {
+  for (const TestedField& one : record.tested()) {
+    if (one.rule->operations.empty()) continue;
+    if (one.rule->applies_to(operation))
+      applied_.insert(one.rule);
+    else if (one.holds() && (one.rule->role != FieldRole::kAbsent || is_read_name(operation)))
+      fits_other_.try_emplace(one.rule, operation);
+  }
   for (const auto& [rule, value, path] : record.tested()) {
     if ((rule->role != FieldRole::kFail && rule->role != FieldRole::kInfo) ||
         std::ranges::count(rule->words, "false") == 0 || !rule->applies_to(operation))
@@ -163,7 +173,12 @@ void OmittedFlags::note(const RecordFields& record, Symbol operation, OpType out
   }
 }
 
-std::optional<std::string> OmittedFlags::doubt() const {
+std::optional<std::string> ConditionAudit::doubt() const {
+  for (const auto& [rule, operation] : fits_other_)
+    if (!applied_.contains(rule))
+      return fmt::format(
+          "expected an operation that --map {:.80?} names, found none; its condition fits {:.60?}",
+          rule->text, operation.text());
   for (const auto& [where, seen] : seen_)
     if (const auto& [rule, operation] = where; seen.is_true && seen.is_missing && !seen.is_false)
       return fmt::format(

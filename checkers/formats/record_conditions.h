@@ -4,13 +4,14 @@
 
 #include <map>
 #include <optional>
+#include <set>
 
 #include "checkers/formats/record_fields.h"
 #include "checkers/history/op.h"
 
 namespace assay {
 
-// The client has stopped waiting or lost its connection, so it cannot know the outcome.
+// The client or a proxy has stopped waiting or lost its connection, so the outcome is not known.
 bool tells_of_lost_answer(std::string_view word);
 
 class RecordConditions {
@@ -40,12 +41,12 @@ class RecordConditions {
   const Value& operation_;
 };
 
-// Go's omitempty leaves out a flag that is false, but a condition takes a missing field for null.
-class OmittedFlags {
+// Finds conditions that have not done what their author meant.
+class ConditionAudit {
  public:
   void note(const RecordFields& record, Symbol operation, OpType outcome);
-  // A message if some operation has a flag that decides an outcome only as true, and succeeded
-  // without it.
+  // A message if a condition names only operations that do not occur, but fits another. Also if
+  // an operation succeeded without a flag that is otherwise true: Go's omitempty leaves out false.
   std::optional<std::string> doubt() const;
 
  private:
@@ -53,6 +54,8 @@ class OmittedFlags {
     bool is_true = false, is_false = false, is_missing = false;
   };
   std::map<std::pair<const MappingRule*, std::string_view>, Seen> seen_;  // also by operation
+  std::set<const MappingRule*> applied_;
+  std::map<const MappingRule*, Symbol> fits_other_;
 };
 
 // One word beside that of `invoke` marks a return. Several tell outcomes apart.

@@ -201,9 +201,14 @@ std::optional<size_t> MappingRule::alternative_for(std::string_view path) const 
 }
 
 bool MappingRule::applies_to(const Value& operation) const {
-  return operations.empty() ||
-         std::ranges::count(operations, operation.is_string() ? plain_word(operation.as_text())
-                                                              : operation.to_json()) > 0;
+  if (operations.empty()) return true;
+  const std::string own =
+      operation.is_string() ? plain_word(operation.as_text()) : operation.to_json();
+  // A witness and Assay's advice use the model's names.
+  return std::ranges::any_of(operations, [&](const std::string& name) {
+    return name == own || (name == "read" && (own == "get" || own == "r")) ||
+           (name == "write" && (own == "put" || own == "set" || own == "w"));
+  });
 }
 
 bool MappingRule::leads_into(std::string_view path) const {
