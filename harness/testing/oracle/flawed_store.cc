@@ -129,9 +129,8 @@ void FlawedStore::request(int node, const Op& op, const Reply& reply) {
     return reply(refusal(op, "unavailable"));
   if (active_since_ == kNever || !in_scope(node, op)) return store_.request(node, op, reply);
   if (has(kExit)) {
-    // With the planned code it is no crash, but the node never serves again.
-    truth_.broken.insert(design_.exits_on_purpose ? Guarantee::kAvailability
-                                                  : Guarantee::kNoCrashes);
+    // A node that never stays up has crashed, even if its code is that of a planned exit.
+    truth_.broken.insert(Guarantee::kNoCrashes);
     throw sim::ProcessExit({.code = design_.exits_on_purpose ? kPlannedExitCode : 2}, "");
   }
   if (has(kWriteAlone) && writes_alone(node, op)) return reply(store_.commit(op));

@@ -183,10 +183,13 @@ TEST(VerdictOracle, TheFillFindsEachBugOfACopyAndNoOther) {
       "",          "lost-write", "restore/backup/torn", "restore/backup/", "restore/backup/lost",
       "view/view", "view/view"};
   for (uint64_t seed = first; seed <= last; ++seed) {
-    const Design design = draw_design_with_copies(seed);
+    Design design = draw_design_with_copies(seed);
+    const bool soaks = seed % 5 == 0 && design.copies.flaw == CopyBug::kNone;
+    // A quota starves the first run. A soak is not repeated, so that outage would stay unchecked.
+    design.quirks.cpu_quota &= !soaks;
     const std::string filled = fmt::format(
         R"({{"name": "filled", "workload": "register", "fill": 400, "with_actions": true, "episodes": "all", "sequences": "none", "min_faults": 4{}}})",
-        seed % 5 == 0 && design.copies.flaw == CopyBug::kNone ? R"(, "soak": "100s")" : "");
+        soaks ? R"(, "soak": "100s")" : "");
     Truth truth;
     const auto certificate = certify_model(design, seed, truth, {.cases = {filled}});
     std::string context = fmt::format("seed {} ({})", seed, to_string(design));
