@@ -126,7 +126,8 @@ SecondMeaning FailureAnswers::meaning_of(const Outcomes& answers, std::string_vi
   SecondMeaning meaning;
   for (const auto& [answer, outcomes] : answers) {
     const auto& [field, word] = answer;
-    const std::string condition = answers.size() > kWordsMax ? field : field + ":" + word;
+    const std::string condition =
+        answers.size() > kWordsMax ? field : fmt::format("{}:{}", field, word);
     meaning.entries.insert(fmt::format("{}={}", role, condition));
     for (const std::string& outcome : outcomes)
       meaning.ruled_out_by.insert(fmt::format("{}={}", outcome, condition));
