@@ -22,9 +22,10 @@ std::optional<OpType> outcome_named(const Value& word) {
 
 bool tells_of_lost_answer(std::string_view word) {
   constexpr std::string_view kWords[] = {
-      "timeout", "timed out",     "timedout", "deadline",  "cancel",     "reset",
-      "broken",  "closed",        "lost",     "gone away", "disconnect", "hang up",
-      "eof",     "end of stream", "network",  "unavail",   "502",        "504"};
+      "timeout",          "timed out",    "timedout", "deadline", "cancel",
+      "connection reset", "connreset",    "broken",   "closed",   "lost",
+      "gone away",        "disconnected", "hang up",  "eof",      "end of stream",
+      "network",          "unavail",      "502",      "504"};
   return mentions(Symbol(word), kWords);
 }
 
