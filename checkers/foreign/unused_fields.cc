@@ -5,6 +5,7 @@
 #include <set>
 
 #include "checkers/base/formatting.h"
+#include "checkers/foreign/rejected_changes.h"
 #include "checkers/formats/field_audit.h"
 #include "checkers/formats/independent_keys.h"
 #include "checkers/formats/reading_notes.h"
@@ -31,7 +32,8 @@ class Suspect {
     if (could_mark_absence(false)) add("absent", ":false");
     if (is_invalid_ && could_mark_unknown()) add("info");
     if (is_invalid_ && could_be_result()) add("output");
-    if (auto entries = as_mark_of_no_effect()) all.push_back({*entries});
+    for (std::string& entries : marks_of_no_effect(history_, field_, is_invalid_))
+      all.push_back({std::move(entries)});
     if (!is_invalid_)
       if (const auto write = write_that_could_compare()) add(fmt::format("old@{}", write->text()));
     for (const auto& [role, field] : history_.header().reading->passed_over)
@@ -131,43 +133,6 @@ class Suspect {
       spares_some |= !marks;
     }
     return marks_change && spares_some;
-  }
-
-  // Many stores reject a change without an error, and say so with false or a count of 0, as in
-  // "UPDATE 0". Changes have one other flag or count in such a field.
-  std::optional<std::string> as_mark_of_no_effect() const {
-    constexpr size_t kWordsMax = 12;
-    std::set<std::string> of_no_effect, effects, of_others;
-    std::set<std::string_view> rejected;
-    for (size_t id = 0; id < history_.size(); ++id) {
-      const Operation op = history_[id];
-      const Value value = of(op);
-      if (op.type() != OpType::kOk) continue;
-      if (!value.is_null() && !value.is_scalar()) return std::nullopt;
-      const std::string word = value.is_null() ? "null" : plain_word(key_named(value).text());
-      if (value.is_null() || is_read_name(op.f())) {
-        // Where a field says the outcome, a missing word must not make a failure ok.
-        if (!value.is_null() || history_.header().reading->assumes_outcomes) of_others.insert(word);
-      } else if (word == "false" || word == "0" || word.ends_with(" 0")) {
-        of_no_effect.insert(word);
-        rejected.insert(op.f().text());
-      } else {
-        effects.insert(word.substr(word.rfind(' ') + 1));
-        of_others.insert(word);
-      }
-      if (effects.size() > 1 || of_no_effect.size() + of_others.size() > kWordsMax)
-        return std::nullopt;
-    }
-    if (of_no_effect.empty() || effects.empty() || is_named_like_participant(field_))
-      return std::nullopt;
-    // Any other count, such as that of retries, would spoil a valid history too.
-    constexpr std::string_view kEffects[] = {"row",   "affect", "match",   "modif",
-                                             "updat", "chang",  "appl",    "swap",
-                                             "succe", "commit", "written", "stored"};
-    if (!is_invalid_ && !mentions(field_, kEffects) && !of_no_effect.begin()->ends_with(" 0"))
-      return std::nullopt;
-    return fmt::format("fail@{0}={1}:{2},ok={1}:{3}", fmt::join(rejected, "|"), field_.text(),
-                       fmt::join(of_no_effect, "|"), fmt::join(of_others, "|"));
   }
 
   // A conditional write, as with HTTP's If-Match, mostly names the value that it replaces.

@@ -95,6 +95,19 @@ bool is_confirmed(const RecordFields& record, const Value& operation) {
   });
 }
 
+// A code without a message does not say whether the answer was lost, as with SQLSTATE 08006, and a
+// pattern catches codes that its author has not thought of. HTTP's 4xx are rejections.
+bool is_bare_caught_code(const RecordFields& record, const Value& operation,
+                         const Answers& answers) {
+  if (answers.size() != 1) return false;
+  const auto& [field, word] = *answers.begin();
+  const TestedField* caught = RecordConditions(record, operation).holding(FieldRole::kFail);
+  return caught != nullptr && caught->value != nullptr && caught->path == field &&
+         is_pattern(caught->rule->word_for(*caught->value)) && !is_pattern(word) &&
+         word.find_first_of("0123456789") != word.npos && word.find(' ') == word.npos &&
+         !(word.size() == 3 && word[0] == '4' && word != "408");
+}
+
 std::string entry_for(OpType outcome, const Value& operation) {
   return fmt::format("{}@{}", to_string(outcome), key_named(operation).text());
 }
@@ -113,10 +126,12 @@ void FailureAnswers::note_read(const RecordFields& record, const Value& operatio
 void FailureAnswers::note_change(const RecordFields& record, const Value& operation,
                                  const Value& key, OpType outcome) {
   const bool is_in_doubt = outcome == OpType::kFail && !is_confirmed(record, operation);
-  for (const Answer& answer : answers_in(record, key)) {
+  const Answers answers = answers_in(record, key);
+  for (const Answer& answer : answers) {
     if (needs_argument(key_named(operation)) && !tells_of_absence(answer.second))
       of_writes_.insert(answer);
-    if (is_in_doubt && tells_of_lost_answer(answer.second))
+    if (is_in_doubt &&
+        (tells_of_lost_answer(answer.second) || is_bare_caught_code(record, operation, answers)))
       of_lost_changes_[answer].insert(entry_for(outcome, operation));
   }
 }

@@ -3,7 +3,7 @@
 //   - Many clients report a missing key as an error, in words that no list could hold. So every
 //     answer that only reads have got may mean that, unless it tells of another cause.
 //   - Many call every error a failure, though a change whose answer was lost may have had an
-//   effect.
+//     effect.
 #pragma once
 
 #include <map>

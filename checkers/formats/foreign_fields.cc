@@ -396,7 +396,9 @@ std::optional<JsonError> ForeignFields::take_outcome(const Call& call, bool has_
   const bool can_find_nothing = has_returned && (call.name.has_result || is_for_program());
   if (const TestedField* decided = conditions.deciding(can_find_nothing)) {
     const FieldRole said = decided->rule->role;
-    type = said == kFail ? OpType::kFail : said == kInfo ? OpType::kInfo : OpType::kOk;
+    // A call that timed out has false flags and empty results too.
+    if (type != OpType::kInfo || (decided->value != nullptr && is_set(*decided->value)))
+      type = said == kFail ? OpType::kFail : said == kInfo ? OpType::kInfo : OpType::kOk;
     if (call.name.has_result && type != OpType::kOk) discarding_rule_ = decided->rule;
     if (type == OpType::kFail && call.name.f == Value(f::cas))
       conditions.note_cas_failure(*decided, failure_words_);
@@ -473,6 +475,9 @@ std::optional<JsonError> ForeignFields::take_result(const Call& call, Answer& an
                      "a delete, whose answer no built-in model checks; to ignore it, name the "
                      "reads as in absent@get=..."};
   if (record_.has_false_output() && output != nullptr && !is_set(*output)) output = &kFalse;
+  if (answer.type == OpType::kOk && output != &kFalse &&
+      (f == kCas || f == kAcquire || needs_argument(key_named(f))))
+    condition_audit_.note_result(record_, f.as_symbol());
   if (answer.type != OpType::kOk || output == nullptr || output->is_null() || *output == kEmpty ||
       (*output == Value(0) && f != kCas && f != kAcquire))
     return std::nullopt;

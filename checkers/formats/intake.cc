@@ -281,7 +281,8 @@ Result<void> Intake::check_mapping(Place end) {
           fmt::format("expected the field of --map {:?} in some record, found none", rule.text));
     collector_.warn(fmt::format("no record has the field of --map {:?}", rule.text));
   }
-  if (const auto doubt = fields_.condition_audit().doubt()) return collector_.error(end, *doubt);
+  if (const auto doubt = fields_.condition_audit().doubt(fields_.fields().mapping()))
+    return collector_.error(end, *doubt);
   if (const MappingRule* rule = fields_.rule_against_all_reads())
     return collector_.error(end,
                             fmt::format("expected a read to check, found that --map {:.80?} leaves "

@@ -168,24 +168,49 @@ void ConditionAudit::note(const RecordFields& record, Symbol operation, OpType o
     Seen& seen = seen_[{rule, operation.text()}];
     seen.is_true |= value != nullptr && *value == Value(true);
     seen.is_false |= value != nullptr && *value == Value(false);
-    seen.is_missing |=
-        value == nullptr && outcome == OpType::kOk &&
-        RecordConditions(record, Value(operation)).holding(FieldRole::kOk) == nullptr;
+    seen.is_missing |= value == nullptr && outcome == OpType::kOk;
   }
 }
 
-std::optional<std::string> ConditionAudit::doubt() const {
+void ConditionAudit::note_result(const RecordFields& record, Symbol change) {
+  const Value& result = record[FieldRole::kOutput];
+  Results& results = results_[change.text()];
+  if (result.is_null() || result == Value(Symbol())) {
+    results.nothing = result;
+  } else if (!results.success && outcome_named(result) == OpType::kOk) {
+    results.path = record.path_of(FieldRole::kOutput);
+    results.success = result;
+  }
+}
+
+std::optional<std::string> ConditionAudit::doubt(const RecordMapping& mapping) const {
+  const auto is_called_ok = [&](std::string_view operation, std::string_view path,
+                                const Value& nothing) {
+    return std::ranges::any_of(mapping.rules(), [&](const MappingRule& rule) {
+      return rule.role == FieldRole::kOk && rule.applies_to(operation) && rule.matches(path) &&
+             rule.holds(nothing);
+    });
+  };
   for (const auto& [rule, operation] : fits_other_)
     if (!applied_.contains(rule))
       return fmt::format(
           "expected an operation that --map {:.80?} names, found none; its condition fits {:.60?}",
           rule->text, operation.text());
   for (const auto& [where, seen] : seen_)
-    if (const auto& [rule, operation] = where; seen.is_true && seen.is_missing && !seen.is_false)
+    if (const auto& [rule, operation] = where; seen.is_true && seen.is_missing && !seen.is_false &&
+                                               !is_called_ok(operation, rule->paths.front(), {}))
       return fmt::format(
           "expected false for --map {0:.80?} in some {1}, found only true or nothing; say what "
           "nothing means, with --map \"{2}@{1}={3}:null\" or --map \"ok@{1}={3}:true|null\"",
           rule->text, operation, to_string(rule->role), rule->paths.front());
+  for (const auto& [operation, results] : results_)
+    if (results.success && results.nothing &&
+        !is_called_ok(operation, results.path, *results.nothing))
+      return fmt::format(
+          "expected a result of each {0}, found {1} or nothing; say what nothing means, with --map "
+          "\"fail@{0}={2}:{3}\" (had no effect), \"info@{0}={2}:{3}\" or \"ok@{0}={2}:{4}|{3}\"",
+          operation, results.success->to_json(), results.path,
+          results.nothing->is_null() ? "null" : "", key_named(*results.success).text());
   return std::nullopt;
 }
 

@@ -45,15 +45,22 @@ class RecordConditions {
 class ConditionAudit {
  public:
   void note(const RecordFields& record, Symbol operation, OpType outcome);
+  void note_result(const RecordFields& record, Symbol change);  // which counts as ok
   // A message if a condition names only operations that do not occur, but fits another. Also if
-  // an operation succeeded without a flag that is otherwise true: Go's omitempty leaves out false.
-  std::optional<std::string> doubt() const;
+  // an operation succeeded without a flag that is otherwise true, since Go's omitempty leaves out
+  // false, or without its usual "OK", which is how Redis rejects a SET NX.
+  std::optional<std::string> doubt(const RecordMapping& mapping) const;
 
  private:
   struct Seen {
     bool is_true = false, is_false = false, is_missing = false;
   };
+  struct Results {
+    std::string_view path;
+    std::optional<Value> success, nothing;  // such as "OK" and null
+  };
   std::map<std::pair<const MappingRule*, std::string_view>, Seen> seen_;  // also by operation
+  std::map<std::string_view, Results> results_;                           // by operation
   std::set<const MappingRule*> applied_;
   std::map<const MappingRule*, Symbol> fits_other_;
 };
