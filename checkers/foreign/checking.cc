@@ -146,25 +146,31 @@ Result<History> history_to_check(const std::string& path, const Conventions& con
 std::vector<Doubt> doubts_about(const History& history, Safety safety, const std::string& path,
                                 const Conventions& conventions, const Budget& budget) {
   if (safety != Safety::kValid && safety != Safety::kInvalid) return {};
-  const CheckAgain check_again = [&](const Rereading& rereading) {
+  std::string lenient;  // entries that have been tried, for a history that needs several to be valid
+  const auto check_with = [&](const std::string& entries, const Rereading& rereading) {
     Conventions other = conventions;
-    other.mapping += "\n" + rereading.entry;
+    other.mapping += entries + "\n" + rereading.entry;
     if (rereading.order) other.order = rereading.order;
     if (rereading.independent) other.independent = rereading.independent;
     return try_reading(history_to_check(path, other, budget, &history), budget, other.checkers);
   };
+  const auto check_again = [&]() -> CheckAgain { return std::bind_front(check_with, lenient); };
   std::vector<Doubt> doubts;
   if (history.header().reading) {
-    doubts = doubts_about_fields(history, safety, check_again);
-    if (auto doubt = doubt_about_pairs(history, safety, check_again)) doubts.push_back(std::move(*doubt));
     const FailureWords& words = history.header().reading->failure_words;
     // A read of nothing can only spoil a history, and an unknown outcome only mend it.
-    if (auto doubt = doubt_about(safety == Safety::kValid ? words.absent : words.unknown, check_again))
+    if (auto doubt = doubt_about(safety == Safety::kValid ? words.absent : words.unknown, check_again()))
       doubts.push_back(std::move(*doubt));
+    if (safety == Safety::kInvalid)
+      for (const std::string& entry : words.unknown.entries) lenient += "\n" + entry;
     if (safety == Safety::kInvalid && !conventions.failed_cas_observes)
-      for (const std::string& entry : words.errors)
+      for (const std::string& entry : words.errors) {
         doubts.push_back({fmt::format("--map {:.80?}", entry), "--failed-cas observe",
-                          std::bind_front(check_again, Rereading{entry})});
+                          std::bind_front(check_again(), Rereading{entry})});
+        lenient += "\n" + entry;
+      }
+    std::ranges::move(doubts_about_fields(history, safety, check_again()), std::back_inserter(doubts));
+    if (auto doubt = doubt_about_pairs(history, safety, check_again())) doubts.push_back(std::move(*doubt));
   }
   if (!conventions.key_field)
     std::ranges::move(doubts_about_input_keys(history, safety, budget), std::back_inserter(doubts));

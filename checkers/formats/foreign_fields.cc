@@ -73,15 +73,19 @@ Value sum_of(const Value& time, const Value& duration) {
 }
 
 bool names_mismatch(const Value& word) {
-  return word.is_string() && is_set(word) && is_mismatch_error(plain_word(word.as_text()));
+  return word.is_string() && is_set(word) && tells_of_mismatch(word.as_text());
 }
 
 // An error without a class would make every failed cas a mismatch.
 Value with_class(const Value& error) {
-  if (names_mismatch(error)) return in_plain_words(error);
+  const auto mismatch = [](const Value& word) {
+    if (is_mismatch_error(plain_word(word.as_text()))) return in_plain_words(word);
+    return Value::object({{Symbol("class"), "mismatch"}, {Symbol("text"), word}});
+  };
+  if (names_mismatch(error)) return mismatch(error);
   if (!error.is_object() || !error["class"].is_null() || !error["type"].is_null()) return error;
   for (const auto& [name, word] : error.as_object())
-    if (names_mismatch(word)) return in_plain_words(word);
+    if (names_mismatch(word)) return mismatch(word);
   return error.to_json();
 }
 
@@ -303,7 +307,8 @@ std::optional<JsonError> ForeignFields::read_event(const JsonColumns& columns, F
   }
   call = open->second;
   // The history refuses a return that contradicts its call.
-  if (is_set(record_[kName]) && !call.is_conditional_write) call.name = name_of(record_[kName]);
+  if (is_set(record_[kName]) && call.conditional_write.is_null())
+    call.name = name_of(record_[kName]);
   if (is_set(record_[kKey])) call.key = record_[kKey];
   Answer answer;
   if (auto wrong = take_outcome(call, true, answer, line.spelling)) return wrong;
@@ -363,8 +368,7 @@ std::optional<JsonError> ForeignFields::take_call(Call& call) {
                       key_named(call.name.f).text(), record_.path_of(kOld)),
           fmt::format("{:.80?} and a value to compare in a {}", rule.text,
                       key_named(call.name.f).text())};
-    call.is_conditional_write = rule.applies_to(call.name.f);
-    if (call.is_conditional_write) call.name = {kCas};
+    if (rule.applies_to(call.name.f)) call.conditional_write = std::exchange(call.name, {kCas}).f;
   }
   if (call.name.f == kCas)
     call.argument = Value::pair(record_[kOld], call.argument.value_or(Value()));
@@ -392,6 +396,7 @@ std::optional<JsonError> ForeignFields::take_outcome(const Call& call, bool has_
   // One field may tell a call from a return, and nothing else.
   if (!type && mapping.gives(kInvoke) && in_plain_words(word) == Value("return"))
     type = OpType::kOk;
+  record_.also_name(call.conditional_write);
   const RecordConditions conditions(record_, call.name.f);
   const bool can_find_nothing = has_returned && (call.name.has_result || is_for_program());
   if (const TestedField* decided = conditions.deciding(can_find_nothing)) {

@@ -70,7 +70,7 @@ class ForeignFields {
     Name name;
     Value key;
     std::optional<Value> argument;
-    bool is_conditional_write = false;  // which is read as a cas
+    Value conditional_write;  // its name, if it is read as a cas
   };
   struct Answer {
     OpType type = OpType::kInvoke;

@@ -29,16 +29,25 @@ bool tells_of_lost_answer(std::string_view word) {
   return mentions(Symbol(word), kWords);
 }
 
+bool tells_of_mismatch(std::string_view word) {
+  constexpr std::string_view kPhrases[] = {"conditionfailed", "conditionalcheckfailed",
+                                           "conditionnotmet", "comparefailed", "casmismatch"};
+  std::string letters = plain_word(word);
+  std::erase_if(letters,
+                [](unsigned char c) { return std::isspace(c) != 0 || c == '_' || c == '-'; });
+  return is_mismatch_error(plain_word(word)) || mentions(Symbol(letters), kPhrases);
+}
+
 // A pattern yields to a narrower word for its field, which could otherwise never hold. Where two
 // only overlap, an unknown outcome is safer than a failure.
 bool RecordConditions::holds(const TestedField& one) const {
-  if (!one.rule->applies_to(operation_)) return false;
+  if (!record_.is_subject_to(*one.rule, operation_)) return false;
   if (one.value == nullptr || one.rule->role == FieldRole::kInvoke) return one.holds();
   const char* word = one.rule->word_for(*one.value);
   if (word == nullptr || !is_pattern(word)) return word != nullptr;
   return std::ranges::none_of(record_.tested(), [&](const TestedField& other) {
     if (other.value != one.value || other.rule->role == FieldRole::kInvoke ||
-        !other.rule->applies_to(operation_))
+        !record_.is_subject_to(*other.rule, operation_))
       return false;
     const char* others = other.rule->word_for(*one.value);
     return others != nullptr && !pattern_covers(others, word) &&
@@ -59,7 +68,7 @@ const TestedField* RecordConditions::holding(FieldRole condition) const {
 
 bool RecordConditions::gives(FieldRole condition) const {
   return std::ranges::any_of(record_.tested(), [&](const TestedField& one) {
-    return one.rule->role == condition && one.rule->applies_to(operation_);
+    return one.rule->role == condition && record_.is_subject_to(*one.rule, operation_);
   });
 }
 
@@ -131,7 +140,7 @@ void RecordConditions::note_cas_failure(const TestedField& decided, FailureWords
       decided.path == record_.path_of(FieldRole::kOutput))
     return;
   const std::string word = plain_word(key_named(*decided.value).text());
-  if (!is_mismatch_error(word) && word != "409" && word != "412")
+  if (!tells_of_mismatch(word) && word != "409" && word != "412")
     words.errors.insert(fmt::format("error={}", decided.path));
 }
 
@@ -156,14 +165,14 @@ std::string outcome_advice(const RecordFields& record, std::string_view path) {
 void ConditionAudit::note(const RecordFields& record, Symbol operation, OpType outcome) {
   for (const TestedField& one : record.tested()) {
     if (one.rule->operations.empty()) continue;
-    if (one.rule->applies_to(operation))
+    if (record.is_subject_to(*one.rule, operation))
       applied_.insert(one.rule);
     else if (one.holds() && (one.rule->role != FieldRole::kAbsent || is_read_name(operation)))
       fits_other_.try_emplace(one.rule, operation);
   }
   for (const auto& [rule, value, path] : record.tested()) {
     if ((rule->role != FieldRole::kFail && rule->role != FieldRole::kInfo) ||
-        std::ranges::count(rule->words, "false") == 0 || !rule->applies_to(operation))
+        std::ranges::count(rule->words, "false") == 0 || !record.is_subject_to(*rule, operation))
       continue;
     Seen& seen = seen_[{rule, operation.text()}];
     seen.is_true |= value != nullptr && *value == Value(true);

@@ -13,6 +13,8 @@ namespace assay {
 
 // The client or a proxy has stopped waiting or lost its connection, so the outcome is not known.
 bool tells_of_lost_answer(std::string_view word);
+// The store has compared, and found another value.
+bool tells_of_mismatch(std::string_view word);
 
 class RecordConditions {
  public:

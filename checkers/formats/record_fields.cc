@@ -93,6 +93,7 @@ void RecordFields::sort(const Value::Object& members) {
   ++records_;
   found_.fill({});
   input_ = output_ = {};
+  other_name_ = {};
   for (TestedField& tested : tested_) tested = {.rule = tested.rule};
   rest_.clear();
   has_side_fields_ = has_false_output_ = false;

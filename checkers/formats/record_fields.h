@@ -37,6 +37,11 @@ class RecordFields {
   void replace(FieldRole role, const Value& value) {  // which must outlive the questions too
     found_[static_cast<size_t>(role)].value = &value;
   }
+  // A write that is read as a cas keeps its own name for conditions.
+  void also_name(const Value& operation) { other_name_ = operation; }
+  bool is_subject_to(const MappingRule& rule, const Value& operation) const {
+    return rule.applies_to(operation) || (!other_name_.is_null() && rule.applies_to(other_name_));
+  }
   const Value& operator[](FieldRole role) const;       // null if it is missing
   std::string_view path_of(FieldRole role) const;      // empty if it is missing
   std::optional<Nanos> unit_of(FieldRole time) const;  // by the mapping, or the field's name
@@ -105,6 +110,7 @@ class RecordFields {
   size_t records_ = 0;
   std::array<Found, kFieldRoles> found_;
   Found input_, output_;
+  Value other_name_;
   std::vector<TestedField> tested_;
   Value::Object rest_;
   bool has_side_fields_ = false, has_false_output_ = false;
