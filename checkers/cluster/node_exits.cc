@@ -63,6 +63,15 @@ std::string logged(const LogLine& log) {
   return std::string(anomaly_variant::kLoggedPrefix).append(log.line);
 }
 
+// Two bugs often share an exit code, and a known one must not stand for the other.
+std::string how_with_last_line(const History& history, const NodeExit& exit) {
+  for (const auto& [line, position] : history.observations())
+    if (line.f == f::exit && line.time == exit.time && line.value.text_or("node", "") == exit.node.text() &&
+        line.value["last_line"].is_string())
+      return how(exit) + ": " + std::string(anomaly_variant::kLoggedPrefix).append(line.value["last_line"].as_text());
+  return how(exit);
+}
+
 bool restarted_between(const History& history, Symbol node, Nanos from, Nanos to) {
   const auto& lines = history.observations();
   return std::any_of(lines.begin(), lines.end(), [&](const Observation& line) {
@@ -250,7 +259,7 @@ class NodeExits : public Checker {
         line += ": it did not stay up in " + counted(restarts, "restart", "restarts") + ", even without faults";
       const LogLine* log = explanation(history, exit, logs);
       if (log) line += ", " + said(*log);
-      locate(log ? logged(*log) : how(exit), exit.node, exit.time);
+      locate(log ? logged(*log) : how_with_last_line(history, exit), exit.node, exit.time);
       (exit.time < suspect_from ? witness.lines : unproven).push_back(std::move(line));
     }
     const bool crash_proven = !witness.lines.empty();

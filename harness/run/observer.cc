@@ -1,6 +1,7 @@
 #include "harness/run/observer.h"
 
 #include <algorithm>
+#include <csignal>
 
 #include "checkers/cluster/compared_replicas.h"
 #include "checkers/claims/goals.h"
@@ -24,9 +25,13 @@ struct Observer::Watched {
   Value listed_voters = {};
   Nanos listed_at = {};
   Nanos stalled_until = {};
+  std::string last_line;  // of its log, apart from indented ones such as a stack's
+  Nanos logged_at = {};
 };
 
 namespace {
+
+constexpr size_t kLineBytesMax = 500;
 
 Value object(std::initializer_list<std::pair<const char*, Value>> members) {
   Value::Object object;
@@ -176,6 +181,7 @@ void Observer::note_start(int node) {
 void Observer::record_exit(int node, const Value& how) {
   nodes_[node].status = Value();
   nodes_[node].stalled_until = {};
+  nodes_[node].last_line.clear();
   view_.add({.node = Symbol(nodes_[node].info.name), .role = "down", .time = loop_.now()});
   recorder_.observe(f::exit, with_node(nodes_[node].info.name, how));
 }
@@ -183,6 +189,11 @@ void Observer::record_exit(int node, const Value& how) {
 void Observer::note_exit(int node, int code, int signal, bool expected, std::string_view allowed_by) {
   Value::Object line = object({{"code", code}, {"signal", signal}, {"expected", expected}}).as_object();
   if (!allowed_by.empty()) line.emplace_back(Symbol("allowed_by"), allowed_by);
+  // A program that ends itself says why just before. A signal from the kernel comes unannounced.
+  constexpr Nanos kLastWords = seconds(1);
+  if (const Watched& watched = nodes_[node]; !expected && (signal == 0 || signal == SIGABRT) &&
+                                             !watched.last_line.empty() && loop_.now() - watched.logged_at <= kLastWords)
+    line.emplace_back(Symbol("last_line"), watched.last_line);
   record_exit(node, Value::object(std::move(line)));
 }
 
@@ -201,6 +212,10 @@ void Observer::note_log(int node, std::string_view line) {
   const std::string& folder = nodes_[node].info.folder;
   for (size_t at; !folder.empty() && (at = words.find(folder)) != std::string::npos;)
     words.erase(at, folder.size());
+  if (line.find_first_not_of(" \t") == 0) {
+    nodes_[node].last_line = line.substr(0, kLineBytesMax);
+    nodes_[node].logged_at = loop_.now();
+  }
   record_finding(node, line, target_.log_finding(words));
 }
 
@@ -225,7 +240,7 @@ void Observer::record_finding(int node, std::string_view line, std::string_view 
   }
   ++count;
   recorder_.observe(f::log, object({{"node", nodes_[node].info.name},
-                                    {"line", Value(line.substr(0, 500))},
+                                    {"line", Value(line.substr(0, kLineBytesMax))},
                                     {"finding", Value(finding)},
                                     {"pattern", Value(target_.log_pattern(line))}}));
 }

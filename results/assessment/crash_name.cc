@@ -49,11 +49,13 @@ std::string normalised_log_line(std::string_view line) {
 
 std::string crash_name(std::string_view variant) {
   constexpr std::string_view kPrefix = anomaly_variant::kLoggedPrefix;
-  if (!variant.starts_with(kPrefix)) return std::string(variant);
+  const size_t logged = variant.find(kPrefix);  // at the start, or after an exit's code
+  if (logged == std::string_view::npos) return std::string(variant);
   // A Go program may log a message and then panic with it. Both lines get the same name.
   constexpr std::string_view kPanic = "panic: ";
-  const std::string line = normalised_log_line(variant.substr(kPrefix.size()));
-  return line.starts_with(kPanic) ? line.substr(kPanic.size()) : line;
+  std::string line = normalised_log_line(variant.substr(logged + kPrefix.size()));
+  if (line.starts_with(kPanic)) line.erase(0, kPanic.size());
+  return std::string(variant.substr(0, logged)) + line;
 }
 
 }  // namespace assay

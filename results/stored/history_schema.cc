@@ -187,6 +187,7 @@ constexpr std::string_view kObserverValues = R"json({
     "signal": {"type": "integer"},
     "expected": {"title": "the nemesis or the run's end did it", "type": "boolean"},
     "allowed_by": {"title": "the custom fault that allows this exit", "type": "string"},
+    "last_line": {"title": "of its log, just before it ended itself unexpectedly", "type": "string"},
     "planned": {"title": "it exited on purpose, for its supervisor to restart it", "type": "boolean"}
   }},
   "log": {"title": "a notable line of a node's log", "properties": {
