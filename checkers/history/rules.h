@@ -10,7 +10,7 @@ namespace assay {
 
 // Histories, requests and certificates record this as "rules". Raise it when the same runs would
 // give another verdict, so that `assay verify` can tell an older certificate from an edited one.
-inline constexpr int64_t kRules = 8;
+inline constexpr int64_t kRules = 9;
 
 // Another tool recorded it, or somebody wrote it by hand.
 inline bool is_foreign(const HistoryHeader& header) {

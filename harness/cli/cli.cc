@@ -142,7 +142,7 @@ void add_gate(CLI::App& app, VerifyArgs& args) {
   app.add_option("--image", gate.images, "the same for a container image")
       ->type_name("REF")->allow_extra_args(false)->check(not_empty());
   add_known_failures(app, options.known_failures);
-  app.add_flag("--strict", gate.strict, "exit 5 for any reservation of a guarantee or a run, even an accepted one");
+  app.add_flag("--strict", gate.strict, "exit 5 for any gap in a guarantee or a run, or that a trigger left, even an accepted one");
   app.add_flag("--allow-partial", gate.allow_partial, "accept a suite that --max-time or --fail-fast stopped");
   app.add_option("--allow-untested", options.allow_untested, "accept that these were not tested")
       ->type_name("NAME,...")->allow_extra_args(false);

@@ -32,7 +32,7 @@ TEST(Explain, KnowsTheTermsOfReportsAndCertificates) {
       "future read, aborted read, non monotonic read, unwritten value, lost update, lost write, "
       "lost watch event, phantom watch event, spurious conflict, split brain, log divergence, "
       "replica divergence, fencing token, aba, chain hash, error mapping, intent, logical update, "
-      "search states, threshold, failure, description, reservation, situation, scenario, "
+      "search states, threshold, failure, description, gap, situation, scenario, "
       "control run, planted error, self-check, goal, excuse, set aside, final audit, sweep, "
       "unchecked fact, failed call, crash point, segment, action, view, restore, fill, pack");
   for (std::string term; std::getline(terms >> std::ws, term, ',');)

@@ -48,11 +48,10 @@ const std::vector<GlossaryEntry>& glossary() {
       {"view",
        {},
        "A view is a second way to read the data, such as an index. It must agree with the data.\n"},
-      {"reservation",
-       {"unchecked fact", "not checked"},
-       "A reservation limits a VALID verdict: something was recorded but could not be checked,\n"
-       "or a guarantee was not fully tested. A certificate passes only if --allow-untested names "
-       "it.\n"},
+      {"gap",
+       {"unchecked fact", "not checked", "reservation"},
+       "A gap is something that was not tested, or was recorded but could not be checked. A\n"
+       "certificate passes only if --allow-untested names it, and `verify --strict` refuses it.\n"},
       {"scenario",
        {"situation", "goal", "fault-sequence", "sequence", "episode", "fault-pair", "log-moment",
         "combinations of faults", "log trigger"},

@@ -26,10 +26,11 @@ class FailuresTest : public ::testing::Test {
   const std::string spec_ = file("spec.json", R"({"target": "memory", "time_limit": "300ms",
       "rate": 5000, "set": {"memory.stale-reads": 2}})");
   const std::string known_ = file("known.json", R"([
-      {"fingerprint": "non-linearizable", "reason": "planted"},
-      {"fingerprint": "lost-write", "reason": "a final read is stale"},
-      {"fingerprint": "stale-read", "reason": "planted"},
-      {"fingerprint": "divergent-history", "reason": "final reads differ"},
+      {"symptoms": ["stale-read", "non-linearizable", "non-linearizable/cas", "revision-decreased"],
+       "reason": "planted"},
+      {"symptoms": ["lost-write", "lost-write/stale-copy"], "reason": "a final read is stale"},
+      {"symptoms": ["divergent-history", "divergent-history/replicas"],
+       "reason": "final reads differ"},
       {"fingerprint": "split-brain", "reason": "fixed"}])");
 };
 

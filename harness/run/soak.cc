@@ -185,13 +185,13 @@ bool Soak::can_go_past(const Verdict& segment, const Checked& checked) const {
 void Soak::keep_findings(const Verdict& segment) {
   for (const RunFinding& finding : findings_of(segment)) {
     const auto is_it = [&](const EarlierFinding& earlier) {
-      return earlier.fingerprint == finding.fingerprint && earlier.check == finding.check;
+      return earlier.fingerprint == finding.name() && earlier.check == finding.check;
     };
-    if (finding.consequence || std::ranges::any_of(record_.findings, is_it)) continue;
+    if (std::ranges::any_of(record_.findings, is_it)) continue;
     is_notable_ = true;
     record_.findings.push_back({finding.check, finding.variant,
                                 fmt::format("in segment {}, {}", record_.segment, finding.witness),
-                                finding.status == Status::kBlocked, finding.fingerprint});
+                                finding.status == Status::kBlocked, finding.name()});
   }
 }
 

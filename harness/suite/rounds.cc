@@ -183,7 +183,7 @@ class RoundRunner {
       if (run.control_for) return !run.is_detected();
       if (cells[attempt.test_case].is_pack()) return attempt.outcome() == RunOutcome::kUnknown;
       const bool fell_short = is_inconclusive(attempt) || run.completion == Status::kVacuous;
-      return (fell_short && !run.lacks_what_it_left_out()) ||
+      return fell_short ||
              (round == 0 && is_last_chance(plan.suite(), cells[attempt.test_case], records_));
     };
     options.is_known = [&](const RunAttempt& attempt) {

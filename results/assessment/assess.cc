@@ -5,9 +5,9 @@
 #include "checkers/base/formatting.h"
 #include "checkers/history/episode_lines.h"
 #include "checkers/words.h"
+#include "results/assessment/gaps.h"
 #include "results/assessment/guarantee_status.h"
 #include "results/assessment/incident_caveats.h"
-#include "results/assessment/reservations.h"
 
 namespace assay {
 namespace {
@@ -71,13 +71,9 @@ class Concluder {
       if (!run.purpose.control_run && !run.purpose.repeats_failure)
         add_new_triggers(run.purpose.avoided, avoided_);
     conclusion_.verdict = Status::kValid;
-    for (const Obligation& obligation : obligations.guarantees) {
-      const GuaranteeResult& row = conclusion_.guarantees.emplace_back(
+    for (const Obligation& obligation : obligations.guarantees)
+      conclusion_.guarantees.push_back(
           assess_guarantee(obligation, obligations, runs, untestable_));
-      if (row.status == Status::kNotTested && !lacks_only_known_triggers(obligation, obligations))
-        conclusion_.untested.push_back(fmt::format(
-            "{} was not fully tested: {}", guarantee_label(row.guarantee, row.level), row.reason));
-    }
     conclusion_.inventory = with_statuses(inventory, runs, conclusion_.guarantees);
   }
 
@@ -101,24 +97,11 @@ class Concluder {
     explain_avoided();
     if (conclusion_.verdict == kValid) explain_valid();
     add_caveats();
-    add_reservations();
+    list_gaps();
     return std::move(conclusion_);
   }
 
  private:
-  // Whoever lists a trigger has decided to do without it, so that gap is no reservation.
-  bool lacks_only_known_triggers(Obligation obligation, const Obligations& all) const {
-    const auto is_listed = [&](FaultEffect fault) {
-      const auto reason = untestable_.reasons.find(fault);
-      return reason != untestable_.reasons.end() && reason->second == kAvoidsFailure &&
-             std::ranges::any_of(known_, [&](const Trigger& trigger) {
-               return names_fault(trigger, required_fault_name(fault), fault);
-             });
-    };
-    return std::erase_if(obligation.faults, is_listed) > 0 &&
-           assess_guarantee(obligation, all, runs_, untestable_).status == Status::kValid;
-  }
-
   bool worsen(Status status, std::string_view lead, std::vector<std::string> names) {
     if (names.empty() || status <= conclusion_.verdict) return false;
     conclusion_.verdict = status;
@@ -211,23 +194,33 @@ class Concluder {
           fmt::format(" (--allow-untested {} accepts that)", fmt::join(names, ","));
   }
 
+  // A narrow trigger leaves no gap, but the runs are no pass for whoever does not list it.
   void explain_avoided() {
-    std::vector<std::string> gaps;
+    std::vector<std::string> unlisted;
     for (const Trigger& trigger : avoided_)
-      if (std::ranges::count(known_, trigger) == 0) gaps.push_back(trigger.text());
-    worsen(Status::kVacuous, fmt::format("{}: ", kAvoidsFailure), gaps);
+      if (std::ranges::count(known_, trigger) == 0) unlisted.push_back(trigger.text());
+    worsen(Status::kVacuous, fmt::format("{}: ", kAvoidsFailure), unlisted);
+  }
+
+  // What the store declares and the profile would have tested, but for a trigger.
+  ItemSet turned_off() const {
+    ItemSet ids;
+    for (const InventoryItem& one : conclusion_.inventory.items)
+      if (one.declared && one.reason == kAvoidsFailure) ids.insert(one.id);
+    return ids;
   }
 
   // A required fault, and what its obstacle rules out, count through the guarantees that need it.
   ItemSet untested_items() const {
     const Inventory& inventory = conclusion_.inventory;
-    if (!inventory.binding) return {};
+    if (!inventory.binding) return turned_off();
     ItemSet ids = inventory.declared(ItemStatus::kImpossible);
     for (const FaultEffect fault : untested_faults())
       for (const InventoryItem& one : inventory.items)
         if (one.reason == untestable_.reasons.at(fault)) ids.erase(one.id);
     std::erase_if(ids, [](const ItemId& id) { return parse_required_fault(id.name).has_value(); });
     ids.merge(inventory.required());
+    ids.merge(turned_off());
     return ids;
   }
 
@@ -266,7 +259,7 @@ class Concluder {
     if (blocked > 0 && conclusion_.verdict != Status::kBlocked)
       reason += fmt::format("; {} blocked", counted(blocked, "test case", "test cases"));
     const size_t before = reason.size();
-    if (!tracer_reservation(runs_).empty())
+    if (!tracer_gap(runs_).empty())
       reason += "; tracing broke the store, so the suite ran untraced";
     const size_t failures = std::ranges::count_if(runs_, [](const RunEvidence& run) {
       return run.outcome() == Status::kFailed && !run.purpose.tracer_crashes;
@@ -300,13 +293,19 @@ class Concluder {
     return pairs;
   }
 
-  void add_reservations() {
+  void list_gaps() {
+    std::vector<std::string>& untested = conclusion_.untested;
     if (const auto pairs = missed_pairs(); conclusion_.inventory.binding && !pairs.empty())
-      conclusion_.untested.insert(
-          conclusion_.untested.begin(),
-          "combinations of faults with declared actions were not reached: " + listed(pairs));
-    conclusion_.unchecked = reservations_of_runs(runs_);
-    if (std::string line = tracer_reservation(runs_); !line.empty())
+      untested.push_back("combinations of faults with declared actions were not reached: " +
+                         listed(pairs));
+    for (const GuaranteeResult& row : conclusion_.guarantees)
+      if (row.status == Status::kNotTested)
+        untested.push_back(fmt::format("{} was not fully tested: {}",
+                                       guarantee_label(row.guarantee, row.level), row.reason));
+    for (const ItemId& id : turned_off())
+      untested.push_back(fmt::format("{} was {}", id.text(), kAvoidsFailure));
+    conclusion_.unchecked = gaps_of_runs(runs_);
+    if (std::string line = tracer_gap(runs_); !line.empty())
       conclusion_.unchecked.push_back(std::move(line));
     if (std::string rate = worst_error_rate(runs_); !rate.empty())
       conclusion_.unchecked.push_back(std::move(rate));
@@ -339,8 +338,7 @@ void add_excuses(const RunEvidence& run, std::vector<RunExcuse>& all) {
                     "a power loss under strict POSIX directory rules, which the store does not "
                     "claim to survive"},
                    warning->fingerprint});
-  if (run.superseded && !run.purpose.repeats_failure && !run.lacks_what_it_left_out() &&
-      causes.empty())
+  if (run.superseded && !run.purpose.repeats_failure && causes.empty())
     all.push_back(
         {run.name,
          run.run_folder,
@@ -369,16 +367,9 @@ std::string excuses_caveat(const std::vector<RunExcuse>& excuses) {
   return text;
 }
 
-// A fault that was tried in vain has nothing to do with a wrong answer, but may have found its node
-// down.
-bool can_explain_completion(const RunEvidence& run, const KnownFailures& known) {
-  const bool has_dud = std::ranges::any_of(run.faults, [](const FaultTally& fault) {
-    return fault.first != kNever && fault.took_effect == 0;
-  });
-  return std::ranges::any_of(run.findings, [&](const RunFinding& finding) {
-    return is_known(finding, run, known) &&
-           (!has_dud || finding.status == Status::kBlocked || finding.is_crash());
-  });
+// After a wrong answer a run goes on, so only these leave it undone.
+bool cuts_run_short(const RunFinding& finding) {
+  return finding.is_crash() || finding.status == Status::kBlocked;
 }
 
 }  // namespace
@@ -392,7 +383,7 @@ UntestableFaults UntestableFaults::with_left_out(std::span<const RunEvidence> ru
   return more;
 }
 
-std::vector<std::string> Conclusion::reservations() const {
+std::vector<std::string> Conclusion::gaps() const {
   std::vector<std::string> all = untested;
   all.insert(all.end(), unchecked.begin(), unchecked.end());
   return all;
@@ -400,8 +391,10 @@ std::vector<std::string> Conclusion::reservations() const {
 
 RunEvidence without_excused(RunEvidence run, const KnownFailures& known) {
   if (run.control_for) return run;
-  // A failure leaves much undone, but a known one is no reason to miss a soak.
-  if (!run.findings.empty())
+  // What a failure leaves undone is for other runs to check, but no other run makes up for a soak.
+  if (std::ranges::any_of(run.findings, [&](const RunFinding& finding) {
+        return cuts_run_short(finding) || !is_known(finding, run, known);
+      }))
     std::erase_if(run.unchecked,
                   [](const Unchecked& facts) { return facts.kind != FactKind::kSoak; });
   const auto is_warning = [&](const RunFinding& finding) { return run.is_warning(finding); };
@@ -420,8 +413,11 @@ RunEvidence without_excused(RunEvidence run, const KnownFailures& known) {
 
 RunEvidence counted_in_suite(const RunEvidence& run, const KnownFailures& known) {
   RunEvidence rest = without_excused(run, known);
+  const auto explains = [&](const RunFinding& finding) {
+    return cuts_run_short(finding) && is_known(finding, run, known);
+  };
   if ((rest.completion == Status::kVacuous || rest.completion == Status::kUnknown) &&
-      !run.control_for && can_explain_completion(without_excused(run, {}), known)) {
+      !run.control_for && std::ranges::any_of(without_excused(run, {}).findings, explains)) {
     if (rest.completion == Status::kUnknown) rest.exercised.clear();
     rest.completion = Status::kValid;
     rest.checks.clear();

@@ -1,8 +1,8 @@
 // From the evidence of runs to a status for each guarantee and one verdict. Every command and page
 // gets its verdicts here. No I/O, and no names of targets, workloads or faults.
 //
-// Adding a finding or removing evidence never improves a status, except that a known failure
-// excuses its own run for being inconclusive.
+// Adding a finding or removing evidence never improves a status, except that a known crash
+// or outage excuses its own run for being inconclusive.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,7 @@
 
 namespace assay {
 
-// The reason for what runs have left out. It is one gap as a whole, which a known failure accepts.
+// The reason for the gaps that a trigger leaves.
 inline constexpr const char* kAvoidsFailure = "left out to avoid a failure";
 
 struct UntestableFaults {
@@ -59,11 +59,11 @@ struct Conclusion {
   std::string reason;
   std::vector<GuaranteeResult> guarantees;  // as in the obligations
   Inventory inventory = {};                 // with the statuses that the runs give
-  // The reservations of a valid verdict: what the runs left open, and what the rows lack.
+  // The gaps, also the accepted ones: what the runs left open, and what the rows lack.
   std::vector<std::string> unchecked, untested;
-  std::string caveats;  // those in `reason` that are no reservations, each after "; "
+  std::string caveats;  // those in `reason` that are no gaps, each after "; "
 
-  std::vector<std::string> reservations() const;
+  std::vector<std::string> gaps() const;
 };
 
 struct RunExcuse {
@@ -89,8 +89,8 @@ Assessment assess(const Obligations& obligations, std::span<const RunEvidence> r
 // then the next worst, which may be vacuous.
 RunEvidence without_excused(RunEvidence run, const KnownFailures& known);
 
-// The same for a run of a suite. One that a known failure may have left vacuous or undecided is
-// skipped: it fails nothing, and is evidence for no guarantee.
+// The same for a run of a suite. One that a known crash or outage may have left vacuous or
+// undecided is skipped: it fails nothing, and is evidence for no guarantee.
 RunEvidence counted_in_suite(const RunEvidence& run, const KnownFailures& known);
 
 }  // namespace assay

@@ -96,8 +96,8 @@ RunEvidence CertificateCell::full_evidence() const {
                     (evidence.completion != Status::kFailed || evidence.purpose.tracer_crashes ||
                      evidence.purpose.control_run);
   // A rerun has one attempt, and owes nothing.
-  full.superseded |= is_replaced || evidence.lacks_what_it_left_out() ||
-                     (evidence.purpose.control_run && evidence.completion != Status::kValid);
+  full.superseded |=
+      is_replaced || (evidence.purpose.control_run && evidence.completion != Status::kValid);
   if (const auto& packed = evidence.purpose.packed; !packed.empty())
     full.pack = fmt::format("{} {}", *packed.begin(), seed);
   full.run_folder = run_folder;

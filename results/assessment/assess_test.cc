@@ -5,7 +5,7 @@
 
 #include "checkers/base/json_text.h"
 #include "checkers/base/rng.h"
-#include "results/assessment/reservations.h"
+#include "results/assessment/gaps.h"
 #include "results/stored/evidence_json.h"
 #include "results/testing/testing_evidence.h"
 
@@ -228,7 +228,7 @@ TEST(Assess, TokenIndependenceNeedsWholePairsAndAControl) {
 }
 
 TEST(KnownFailures, ExcuseFindingsAndNotRuns) {
-  const KnownFailures known{.entries = {{"stale-read", "ticket"}}};
+  const KnownFailures known{.entries = {{"stale-read", "ticket"}, {"crash: code 1", "ticket"}}};
   const auto apart_from_known = [&](const RunEvidence& run) {
     const Assessment assessment = assess(obligations_of({}), Runs{passing(), run}, known);
     EXPECT_EQ(assessment.actual.verdict, kInvalid);
@@ -237,9 +237,16 @@ TEST(KnownFailures, ExcuseFindingsAndNotRuns) {
   RunEvidence run = failing(violation("minority-silence/reads"));
   for (const Status completion : {kVacuous, kUnknown}) {
     run.completion = completion;
-    EXPECT_EQ(apart_from_known(run), kValid) << "another run gives the evidence";
-    EXPECT_EQ(assess(obligations_of({}), Runs{run}, known).apart_from_known.verdict, kVacuous);
+    EXPECT_EQ(apart_from_known(run), completion) << "a run goes on after a wrong answer";
+    RunEvidence crashed = failing(violation("node-exits", {"code 1"}));
+    crashed.completion = completion;
+    EXPECT_EQ(apart_from_known(crashed), kValid) << "another run gives the evidence";
+    EXPECT_EQ(assess(obligations_of({}), Runs{crashed}, known).apart_from_known.verdict, kVacuous);
   }
+  run.completion = kValid;
+  run.unchecked = {{FactKind::kSource, "a log was not read"}};
+  EXPECT_EQ(apart_from_known(run), kVacuous);
+  run.unchecked.clear();
   for (const Status completion : {kValid, kFailed}) {
     run.completion = completion;
     EXPECT_EQ(apart_from_known(run), completion);
@@ -249,19 +256,19 @@ TEST(KnownFailures, ExcuseFindingsAndNotRuns) {
   EXPECT_EQ(apart_from_known(run), kInvalid);
 }
 
-TEST(KnownFailures, ACoarseEntryKeepsMatchingWithAWarning) {
-  const Runs runs = {failing(violation("isolation/G1a")), failing(violation("isolation/G0"))};
-  KnownFailures known =
-      *parse_known_failures(R"([{"fingerprint": "isolation", "reason": "ticket"}])", "f", 0);
-  const Assessment coarse = assess(obligations_of({}), runs, known);
-  EXPECT_EQ(coarse.apart_from_known.verdict, kValid);
-  EXPECT_THAT(failures_text(coarse.failures),
-              HasSubstr("warning: the entry isolation also covered isolation/G1a, isolation/G0"));
-  EXPECT_EQ(assess(obligations_of({}), runs, {.entries = {{"isolation/G0", "ticket"}}})
-                .apart_from_known.verdict,
-            kInvalid);
-  known.entries[0].expired = true;
-  EXPECT_EQ(assess(obligations_of({}), runs, known).apart_from_known.verdict, kInvalid);
+TEST(KnownFailures, TheWideEntriesOfEarlierReleasesOpenAndExcuseOnlyWhatTheyName) {
+  const auto known = parse_known_failures(R"([{"fingerprint": "isolation", "reason": "ticket"},
+      {"symptoms": ["isolation/G0"], "secondary": ["*"], "reason": "ticket"}])",
+                                          "f", 0);
+  ASSERT_TRUE(known.ok());
+  const auto verdict_with = [&](const std::vector<Verdict>& checks) {
+    RunEvidence run = passing();
+    run.findings = findings_of(run_with(checks));
+    return assess(obligations_of({}), Runs{run}, *known).apart_from_known.verdict;
+  };
+  EXPECT_EQ(verdict_with({violation("isolation/G0")}), kValid);
+  EXPECT_EQ(verdict_with({violation("isolation/G1a")}), kInvalid);
+  EXPECT_EQ(verdict_with({violation("isolation/G0"), violation("durable")}), kInvalid);
 }
 
 TEST(Assess, AFailureAfterAPowerLossBeyondTheClaimsIsAWarning) {
@@ -313,7 +320,7 @@ class RandomSuite {
       if (one_in(3)) untestable_.reasons[fault] = "no";
       if (one_in(2)) untestable_.allowed.emplace(required_fault_name(fault));
     }
-    if (one_in(2)) known_.entries = {{"stale-read", "r"}, {"isolation", "r"}};
+    if (one_in(2)) known_.entries = {{"stale-read", "r"}, {"isolation/G1a", "r"}, {"crash", "r"}};
     runs_ = token_pair();
     while (!one_in(3)) runs_.push_back(passing());
     for (RunEvidence& run : runs_) {

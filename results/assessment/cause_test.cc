@@ -57,19 +57,30 @@ TEST_F(CauseTest, NeedsAControl) {
   EXPECT_EQ(proven(), "kill");
 }
 
-TEST_F(CauseTest, ALikelyTriggerIsProposedButNotReported) {
+TEST_F(CauseTest, ALikelyTriggerIsNeitherReportedNorProposed) {
   add(2, {kPause}, true);
   add(1, {kPause}, false);
   add_control({});
   EXPECT_EQ(proven(), "");
+  EXPECT_EQ(triggers_text(proposed().triggers()), "");
+}
+
+TEST_F(CauseTest, AFailureThatNeverRepeatedGetsNoTriggerInItsEntry) {
+  add(1, {kPause}, true);
+  add(200, {}, false);
+  add_control({});
+  EXPECT_EQ(triggers_text(proposed().triggers()), "");
+  add(1, {kPause}, true);
   EXPECT_EQ(triggers_text(proposed().triggers()), "pause");
 }
 
 TEST_F(CauseTest, NoEntryListsTheFingerprintOfAnotherFailure) {
   add(2, {kPause}, true);
   const RunFinding crash = runs_[0].findings[0];
-  runs_[0].findings.push_back(
-      {.fingerprint = crash.fingerprint, .consequence = true, .check = "workload/ttl"});
+  runs_[0].findings.push_back({.fingerprint = crash.fingerprint,
+                               .consequence = true,
+                               .check = "workload/ttl",
+                               .own_fingerprint = "workload/ttl"});
   runs_.push_back(testing_evidence::failing(testing_evidence::violation("workload/ttl")));
   runs_.back().faults.clear();
   EXPECT_THAT(group_failures(runs_, {}).at(0).fingerprints, testing::ElementsAre("workload/ttl"));
@@ -117,7 +128,7 @@ TEST_F(CauseTest, ItsEntryExcusesTheSymptomOnlyAfterTheTrigger) {
   EXPECT_FALSE(is_known(runs_[0].findings[0], runs_[0], known));
 }
 
-TEST_F(CauseTest, AnEntryDoesNotExcuseFarMoreKeysThanItsFailureHarmed) {
+TEST_F(CauseTest, AnEntryDoesNotExcuseMoreKeysThanItsFailureHarmed) {
   add(2, {kKill}, true);
   EXPECT_EQ(proposed().entries.at(0).max_keys, 0);
   runs_[1].findings[0].keys = 8;
@@ -126,35 +137,58 @@ TEST_F(CauseTest, AnEntryDoesNotExcuseFarMoreKeysThanItsFailureHarmed) {
     runs_[0].findings[0].keys = keys;
     return is_known(runs_[0].findings[0], runs_[0], known);
   };
-  EXPECT_TRUE(excuses(40));
-  EXPECT_FALSE(excuses(41));
+  EXPECT_TRUE(excuses(8));
+  EXPECT_FALSE(excuses(9));
 }
 
-TEST(LeftOut, IsAGapUnlessAKnownFailureHasThatTrigger) {
-  const Trigger power_loss{standard_fault(FaultEffect::kPowerLoss)};
-  const Obligations obligations{.guarantees = {{.guarantee = Guarantee::kCommitBeforeAck,
-                                                .checks = {"durable"},
-                                                .faults = {FaultEffect::kPowerLoss}}}};
-  RunEvidence run = testing_evidence::passing();
-  run.faults = {kKill};
-  run.purpose.avoided = {power_loss};
-  run.purpose.left_out = {power_loss.item};
-  KnownFailures known{{{.fingerprint = "a", .triggers = {power_loss}}}};
-  const Assessment listed = assess(obligations, {&run, 1}, known);
-  EXPECT_EQ(listed.actual.verdict, Status::kVacuous);
-  EXPECT_EQ(listed.apart_from_known.verdict, Status::kValid);
-  EXPECT_THAT(listed.actual.reservations(),
+class LeftOut : public testing::Test {
+ protected:
+  Conclusion conclusion(const Trigger& trigger, const ItemSet& left_out,
+                        const std::set<std::string>& allowed = {}) {
+    run_.purpose.avoided = {trigger};
+    run_.purpose.left_out = left_out;
+    const KnownFailures known{
+        {{.fingerprint = "a", .expired = is_expired_, .triggers = {trigger}}}};
+    return assess(obligations_, {&run_, 1}, known, {.allowed = allowed}, inventory_)
+        .apart_from_known;
+  }
+
+  const Trigger power_loss_{standard_fault(FaultEffect::kPowerLoss)};
+  const Obligations obligations_{.guarantees = {{.guarantee = Guarantee::kCommitBeforeAck,
+                                                 .checks = {"durable"},
+                                                 .faults = {FaultEffect::kPowerLoss}}}};
+  RunEvidence run_ = testing_evidence::passing();
+  Inventory inventory_;
+  bool is_expired_ = false;
+};
+
+TEST_F(LeftOut, ARequiredFaultIsAGapThatNeedsItsName) {
+  run_.faults = {kKill};
+  const Conclusion open = conclusion(power_loss_, {power_loss_.item});
+  EXPECT_EQ(open.verdict, Status::kVacuous);
+  EXPECT_THAT(open.reason, testing::HasSubstr("--allow-untested power-loss accepts that"));
+  const Conclusion named = conclusion(power_loss_, {power_loss_.item}, {"power-loss"});
+  EXPECT_EQ(named.verdict, Status::kValid);
+  EXPECT_THAT(named.gaps(),
               testing::Contains(testing::HasSubstr("power-loss (left out to avoid a failure)")));
-  EXPECT_THAT(listed.apart_from_known.reservations(), testing::IsEmpty());
+}
 
-  Obligations more = obligations;
-  more.guarantees[0].faults.push_back(FaultEffect::kPause);
-  const UntestableFaults no_pauses{{{FaultEffect::kPause, "no signals"}}, {"pause"}};
-  EXPECT_THAT(assess(more, {&run, 1}, known, no_pauses).apart_from_known.reservations(),
-              testing::Contains(testing::HasSubstr("pause (not possible here)")));
+TEST_F(LeftOut, SoIsAnActionOrOperationOfAnyProfile) {
+  for (const ItemId& id : {ItemId{ItemKind::kAction, "backup"}, {ItemKind::kOperation, "cas"}})
+    for (const bool binding : {false, true}) {
+      inventory_ = {{{.id = id, .declared = true}}, binding};
+      EXPECT_EQ(conclusion({id}, {id}).verdict, Status::kVacuous);
+      EXPECT_EQ(conclusion({id}, {id}, {id.name}).verdict, Status::kValid);
+      EXPECT_THAT(conclusion({id}, {id}, {id.name}).gaps(), testing::SizeIs(1));
+    }
+}
 
-  known.entries[0].expired = true;
-  EXPECT_EQ(assess(obligations, {&run, 1}, known).apart_from_known.verdict, Status::kVacuous);
+TEST_F(LeftOut, AnOutcomeForSomeFilesIsNoGapWhileItIsListed) {
+  const Trigger zeros{power_loss_.item, false, "wal/*", FileHarm::kZeros};
+  EXPECT_EQ(conclusion(zeros, {}).verdict, Status::kValid);
+  EXPECT_THAT(conclusion(zeros, {}).gaps(), testing::IsEmpty());
+  is_expired_ = true;
+  EXPECT_EQ(conclusion(zeros, {}).verdict, Status::kVacuous);
 }
 
 }  // namespace

@@ -93,11 +93,6 @@ struct RunEvidence {
   // The findings that may depend on the disk model, without their consequences.
   std::vector<RunFinding> after_modelled_power_loss() const;
   bool precedes_all_faults(const RunFinding& finding) const;
-  // The rest of a test case may have no effect without the fault that it had to leave out. Such a
-  // run fails nothing, and is evidence for nothing.
-  bool lacks_what_it_left_out() const {
-    return completion == Status::kVacuous && !purpose.left_out.empty();
-  }
   // Whether it is a negative control that violated its own guarantee.
   bool is_detected() const;
   // Whether a finding is no more than a portability warning.

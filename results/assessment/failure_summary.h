@@ -23,8 +23,8 @@ struct FailureGroup {
   FailureStatus status = FailureStatus::kNew;
   KnownFailure entry;  // of a new failure, only the fingerprint
   std::vector<FailedRun> runs;
-  std::vector<std::string> covered;  // the finer fingerprints that a coarse entry matched
-  std::string proposal;              // entries for the new failures that it names
+  std::string why_new;   // although an entry names it
+  std::string proposal;  // entries for the new failures that it names
 };
 
 using FailureSummary = std::vector<FailureGroup>;  // in the order of FailureStatus
@@ -33,8 +33,6 @@ using FailureSummary = std::vector<FailureGroup>;  // in the order of FailureSta
 FailureSummary summarize_failures(std::span<const RunEvidence> runs, const KnownFailures& known);
 
 const char* failure_status_name(FailureStatus status);
-// Empty unless the group's entry is coarser than what it matched.
-std::string coarse_entry_warning(const FailureGroup& group);
 
 // Each is empty for an empty summary. A new failure comes with an entry to paste.
 std::string failures_text(const FailureSummary& summary);

@@ -79,6 +79,8 @@ Failure failure_of(const Group& group, std::span<const RunEvidence> runs) {
     failure.violates.insert(one.finding->violates.begin(), one.finding->violates.end());
   };
   add(example);
+  if (const std::string& own = example.finding->name(); own != example.finding->fingerprint)
+    failure.fingerprints.push_back(own);
   for (const auto& [symptom, occurrences] : group) {
     failure.symptoms.push_back(symptom);
     std::ranges::for_each(occurrences, add);

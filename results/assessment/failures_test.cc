@@ -104,7 +104,7 @@ TEST(Symptoms, NameOnlyWhatTheEvidenceProvesUnderTheReleasedFingerprint) {
   EXPECT_EQ(symptom_of(list).harm, Harm::kList);
   const RunEvidence cut_off = failing(violation("minority-silence/reads", {.in_list = true}));
   EXPECT_EQ(symptom_of(cut_off.findings.at(0)).harm, Harm::kStaleRead);
-  for (const RunFinding& finding : {stale, list}) EXPECT_EQ(finding.fingerprint, "lost-write");
+  EXPECT_EQ(list.fingerprint, "lost-write");
 }
 
 TEST(Symptoms, AreTheSameAfterAFindingWasStored) {

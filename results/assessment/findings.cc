@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "checkers/anomalies.h"
 #include "checkers/base/formatting.h"
@@ -139,12 +140,13 @@ std::vector<RunFinding> findings_of(const Verdict& run) {
         all.begin(), one, [&](const Sighting& other) { return could_have_caused(other, *one); });
     if (cause != one) {
       finding.consequence = true;
-      finding.fingerprint = cause->finding.fingerprint;
+      finding.own_fingerprint = std::exchange(finding.fingerprint, cause->finding.fingerprint);
     }
     auto same = std::ranges::find_if(findings, [&](const RunFinding& other) {
       return other.fingerprint == finding.fingerprint && other.consequence == finding.consequence &&
-             other.check == finding.check && other.violates == finding.violates &&
-             other.status == finding.status && other.in_list == finding.in_list;
+             other.own_fingerprint == finding.own_fingerprint && other.check == finding.check &&
+             other.violates == finding.violates && other.status == finding.status &&
+             other.in_list == finding.in_list;
     });
     if (same == findings.end()) same = findings.insert(same, finding);
     same->time = std::min(same->time, finding.time);

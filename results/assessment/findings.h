@@ -19,12 +19,18 @@ struct RunFinding {
   GuaranteeSet violates;
   GuaranteeSet suspects;  // as in AnomalyKind
   std::string check;
-  std::string witness;   // one sentence
-  Nanos time = kNever;   // by which it had shown
-  std::string variant;   // of its anomaly; only a consequence stores the part that it names
-  bool in_list = false;  // as in Anomaly
-  int64_t keys = 0;      // on which this kind showed, as far as the check names them
+  std::string witness;          // one sentence
+  Nanos time = kNever;          // by which it had shown
+  std::string variant;          // of its anomaly; not stored
+  bool in_list = false;         // as in Anomaly
+  int64_t keys = 0;             // on which this kind showed, as far as the check names them
+  std::string own_fingerprint;  // of a consequence: the one that it would have without its cause
 
+  // What an entry of the known failures must list. That of its cause is not enough, because a
+  // second bug can look like a consequence of the first.
+  const std::string& name() const {
+    return own_fingerprint.empty() ? fingerprint : own_fingerprint;
+  }
   bool is_crash() const { return violates.contains(Guarantee::kNoCrashes); }
 };
 

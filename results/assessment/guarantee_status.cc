@@ -4,7 +4,7 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/words.h"
-#include "results/assessment/reservations.h"
+#include "results/assessment/gaps.h"
 
 namespace assay {
 namespace {
@@ -217,7 +217,7 @@ class GuaranteeAssessor {
         const bool is_avoided = untestable_.reasons.at(required.fault) == kAvoidsFailure;
         left_out.push_back(
             fmt::format("{} ({})", name, is_avoided ? kAvoidsFailure : "not possible here"));
-        accepted &= is_avoided || is_allowed(name);
+        accepted &= is_allowed(name);
       } else if (required.took_effect > 0) {
         off_target.push_back(name);
       } else if (planned_faults_.contains(required.fault)) {

@@ -43,11 +43,11 @@ TEST_F(InventoryTest, AnActionThatIsTooShortToHitIsNamedButIsNoGap) {
   inventory_.binding = true;
   RunEvidence run = passing();
   run.exercised = {backup_};
-  EXPECT_THAT(conclusion({run}).reservations(), testing::Contains(HasSubstr("backup+kill")));
+  EXPECT_THAT(conclusion({run}).gaps(), testing::Contains(HasSubstr("backup+kill")));
   run.exercised.insert({ItemKind::kSituation, pair.name + kTooLateSuffix});
   EXPECT_EQ(conclusion({run}).verdict, Status::kValid);
   EXPECT_EQ(conclusion({run}).inventory.find(pair)->status, ItemStatus::kImpossible);
-  EXPECT_THAT(conclusion({run}).reservations(), testing::IsEmpty());
+  EXPECT_THAT(conclusion({run}).gaps(), testing::IsEmpty());
   EXPECT_THAT(conclusion({run}).caveats, HasSubstr("in backup+kill, the action always ended"));
   run.exercised.insert(pair);
   EXPECT_EQ(conclusion({run}).inventory.find(pair)->status, ItemStatus::kTested);

@@ -18,11 +18,8 @@ const AnomalyKind& kind_of_finding(const RunFinding& finding) {
 
 namespace {
 
-// A consequence has the fingerprint of its cause.
 std::string named_part(const RunFinding& finding) {
-  const std::string path = finding.consequence
-                               ? finding.variant
-                               : finding.fingerprint.substr(finding.fingerprint.find('/') + 1);
+  const std::string path = finding.name().substr(finding.name().find('/') + 1);
   return path.substr(0, path.find('/'));
 }
 

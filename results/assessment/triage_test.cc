@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/anomalies.h"
-#include "checkers/base/rng.h"
+#include "results/stored/evidence_json.h"
 #include "results/testing/testing_evidence.h"
 
 namespace assay::triage_test {
@@ -28,7 +28,9 @@ bool excuses(const std::string& members, const RunEvidence& run) {
 }
 
 TEST(Triage, SymptomsMatchOnlyWhatTheyList) {
-  EXPECT_TRUE(excuses(R"("fingerprint": "lock")", run_showing({"lock/blocked"})));
+  EXPECT_TRUE(excuses(R"("fingerprint": "lock")", run_showing({"lock"})));
+  EXPECT_FALSE(excuses(R"("fingerprint": "lock")", run_showing({"lock/blocked"})));
+  EXPECT_FALSE(excuses(R"("fingerprint": "non-linearizable")", run_showing({"lost-write"})));
   EXPECT_FALSE(excuses(R"("symptoms": ["lock"])", run_showing({"lock/blocked"})));
   EXPECT_TRUE(excuses(R"("symptoms": ["crash: [x] *"])", run_showing({"crash: [x] a/b"})));
   EXPECT_FALSE(excuses(R"("symptoms": ["crash: [x] ?"])", run_showing({"crash: x a"})));
@@ -45,54 +47,45 @@ TEST(Triage, AnEntryAppliesWithinItsLimits) {
   EXPECT_FALSE(excuses(R"("symptoms": ["a"], "secondary": ["b"])", run_showing({"b"})));
 }
 
-TEST(Triage, TheProposalIsAsNarrowAsTheRunsSupport) {
-  std::vector<RunEvidence> runs(10, run_showing({"a", "b"}));
-  runs.push_back(run_showing({"b", "crash: cannot rename tmpAbC here"}));
-  runs.push_back(run_showing({"crash: cannot rename tmpXyZ here", "i/G0", "i/G1"}));
-  const KnownFailure entry = proposed_entry(runs, {}).value_or(KnownFailure{});
-  EXPECT_THAT(entry.symptoms, ElementsAre("b", "crash: cannot rename * here", "i/G0", "i/G1"));
-  EXPECT_THAT(entry.secondary, ElementsAre("a"));
-  EXPECT_THAT(entry.faults, ElementsAre("kill"));
-  runs.resize(2);
-  EXPECT_THAT(proposed_entry(runs, {}).value_or(entry).faults, ElementsAre());
+TEST(Triage, NoPatternCoversAnotherKindOfHarm) {
+  for (const char* name : {"lost-write", "isolation/G1a", "log/lost", "crash: code 1"})
+    for (const std::string pattern : {"*", "l*", "*write", "isolation/*", "log/*", "c*", "*: *"}) {
+      EXPECT_FALSE(excuses(R"("symptoms": [")" + pattern + R"("])", run_showing({name})));
+      EXPECT_FALSE(excuses(R"("symptoms": ["a"], "secondary": [")" + pattern + R"("])",
+                           run_showing({"a", name})));
+    }
+  EXPECT_TRUE(excuses(R"("symptoms": ["crash: *"])", run_showing({"crash: code 1"})));
 }
 
-TEST(Triage, TheProposalNeverCoversAWholeChecker) {
-  const std::vector runs = {
-      run_showing({"isolation/G-single", "isolation/G2-item", "log/stale", "log/duplicate",
-                   "crash: #", "crash: # # x", "crash: # # y"})};
-  const KnownFailures known{{proposed_entry(runs, {}).value_or(KnownFailure{})}};
-  EXPECT_FALSE(proposed_entry(runs, known));
-  const RunEvidence worse = run_showing({"isolation/G1a", "log/lost", "crash: the log is corrupt"});
-  for (const RunFinding& finding : worse.findings)
-    EXPECT_FALSE(is_known(finding, worse, known)) << finding.fingerprint;
+TEST(Triage, AConsequenceIsKnownOnlyByItsOwnName) {
+  using testing_evidence::violation;
+  const Anomaly at_once{.begin = seconds(2), .end = seconds(2), .keys = {"k1"}};
+  const RunEvidence run{.findings = findings_of(testing_evidence::run_with(
+                            {violation("dirty-reads", at_once), violation("durable", at_once)}))};
+  ASSERT_TRUE(run.findings.back().consequence);
+  EXPECT_FALSE(excuses(R"("symptoms": ["dirty-read"])", run));
+  EXPECT_TRUE(excuses(R"("symptoms": ["dirty-read"], "secondary": ["lost-write"])", run));
+  const auto stored = read_json_as<RunEvidence>(PlainForm().write(run));
+  EXPECT_FALSE(excuses(R"("symptoms": ["dirty-read"])", stored));
 }
 
-TEST(Triage, TheProposalAddsMilderCyclesButNoWorseOnes) {
-  const std::vector runs = {run_showing({"isolation/G-nonadjacent-item"})};
-  EXPECT_THAT(proposed_entry(runs, {}).value_or(KnownFailure{}).symptoms,
-              ElementsAre("isolation/G-nonadjacent-item", "isolation/G2-item"));
+TEST(Triage, AStaleCopyIsNeitherALossNorAStaleRead) {
+  const RunEvidence copy = testing_evidence::failing(
+      testing_evidence::violation("durable", {std::string(anomaly_variant::kStaleCopy)}));
+  EXPECT_THAT(fingerprints(copy.findings), ElementsAre("lost-write/stale-copy"));
 }
 
-TEST(Triage, TheProposalListsEveryFindingOfItsRuns) {
-  const std::vector<std::string> names = {"a",
-                                          "b",
-                                          "c/d",
-                                          "crash: x [y] #",
-                                          "crash: x [y] \\z?",
-                                          "crash: w [y] #",
-                                          "crash: x [y] # more"};
-  for (uint64_t seed = 1; seed <= 200; ++seed) {
-    Rng rng(seed);
-    std::vector<RunEvidence> runs(1 + rng.below(30));
-    for (RunEvidence& run : runs)
-      run = run_showing({names[rng.below(2)], names[rng.below(names.size())]},
-                        1 + static_cast<int>(rng.below(20)));
-    const std::string text = entry_text(proposed_entry(runs, {}).value_or(KnownFailure{}));
-    const auto known = parse_known_failures("[" + text + "]", "f", 0);
-    ASSERT_TRUE(known.ok()) << text;
-    EXPECT_FALSE(proposed_entry(runs, *known)) << text;
-  }
+TEST(Triage, CrashesWithOneExitCodeDifferByTheirLastLine) {
+  const auto ending = [](const char* variant) {
+    return testing_evidence::failing(testing_evidence::violation("node-exits", {variant}));
+  };
+  const RunEvidence run = ending("code 1: log: 12:00:01 KeyError: 'k17'");
+  EXPECT_THAT(fingerprints(run.findings), ElementsAre("crash: code 1: KeyError: '#'"));
+  const std::string entry = R"("symptoms": ["crash: code 1: KeyError: '#'"])";
+  EXPECT_TRUE(excuses(entry, run));
+  EXPECT_FALSE(excuses(entry, ending("code 1: log: the journal is missing")));
+  EXPECT_FALSE(excuses(entry, ending("code 1")));
+  EXPECT_FALSE(excuses(R"("symptoms": ["crash: code 1"])", run));
 }
 
 TEST(Triage, APanicHasTheFingerprintOfItsMessageAndOlderEntriesStillMatch) {
@@ -108,17 +101,6 @@ TEST(Triage, APanicHasTheFingerprintOfItsMessageAndOlderEntriesStillMatch) {
   EXPECT_TRUE(excuses(R"("fingerprint": "crash: panic: no local ID")", panic));
   EXPECT_TRUE(excuses(R"("symptoms": ["crash: panic: no local *"])", panic));
   EXPECT_FALSE(excuses(R"("symptoms": ["crash: panic: *"])", message));
-}
-
-TEST(Triage, ACoarseFingerprintCoversOnlyWhatWasSplitOffIt) {
-  const auto found_by = [](const char* check, const char* fingerprint) {
-    return RunEvidence{.findings = {{.fingerprint = fingerprint, .check = check}}};
-  };
-  const std::string entry = R"("fingerprint": "non-linearizable")";
-  EXPECT_TRUE(excuses(entry, found_by("linearizable", "stale-read")));
-  EXPECT_TRUE(excuses(entry, found_by("version-order", "lost-write")));
-  EXPECT_FALSE(excuses(entry, found_by("durable", "lost-write")));
-  EXPECT_FALSE(excuses(entry, found_by("minority-silence/reads", "stale-read")));
 }
 
 }  // namespace

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <map>
 #include <optional>
 #include <set>
 
@@ -23,26 +22,6 @@ std::optional<std::time_t> end_of_utc_day(const std::string& date) {
   if (date != fmt::format("{:04}-{:02}-{:02}", day.tm_year + 1900, day.tm_mon + 1, day.tm_mday))
     return std::nullopt;
   return start + kSecondsPerDay;
-}
-
-std::vector<FinerForm> finer_forms_of(const std::string& fingerprint) {
-  static const std::map<std::string, std::vector<FinerForm>> forms = {
-      {"divergent-history", {{"divergent-history/*"}}},
-      {"isolation", {{"isolation/*"}}},
-      {"lock", {{"lock/blocked"}}},
-      {"lost-write", {{"lost-write/update"}, {"dirty-read", "durable"}}},
-      {"non-linearizable",
-       {{"non-linearizable/cas"},
-        {"lost-write", "version-order"},
-        {"dirty-read", "version-order"},
-        {"dirty-read", "linearizable"},
-        {"stale-read", "version-order"},
-        {"stale-read", "linearizable"},
-        {"stale-read", "fresh-reads"}}},
-      {"raft-invariant", {{"raft-invariant/*"}}},
-      {"stale-read", {{"revision-decreased"}}},
-      {"unavailable", {{"unreadable"}}}};
-  return forms.contains(fingerprint) ? forms.at(fingerprint) : std::vector<FinerForm>();
 }
 
 // The fingerprint of a panic once had this prefix. Before a `*` it stays, because "crash: *" would
@@ -136,7 +115,6 @@ Result<KnownFailures> parse_known_failures(const std::string& text, const std::s
     std::ranges::for_each(entry.symptoms, drop_panic_prefix);
     std::ranges::for_each(entry.secondary, drop_panic_prefix);
     if (entry.symptoms.empty()) {
-      entry.finer_forms = finer_forms_of(entry.fingerprint);
       if (entry.fingerprint.empty()) return refuse("fingerprint", "a non-empty string");
       if (!single.emplace(item.text_or("fingerprint", "")).second)
         return refuse("fingerprint", "each fingerprint only once");

@@ -10,26 +10,19 @@
 
 namespace assay {
 
-// A fingerprint that was split off a coarser one. Both members are patterns.
-struct FinerForm {
-  std::string pattern;
-  std::string check = "*";  // that found it
-};
-
 struct KnownFailure {
-  // Without `symptoms`, it matches itself and its finer forms. With them, it only names the entry.
+  // Without `symptoms`, it is the only one. With them, it only names the entry.
   std::string fingerprint;
   std::string reason;
   std::string expires;  // the last day on which it applies, "2027-01-31" in UTC; empty: never
   bool expired = false;
-  // Patterns of fingerprints. The secondary ones apply only in a run that shows one of the others.
+  // Fingerprints. The secondary ones apply only in a run that shows one of the others.
   std::vector<std::string> symptoms, secondary;
   // Limits, unless empty: test cases, and kinds of fault of which one must come before the finding.
   std::vector<std::string> cases, faults;
-  std::vector<FinerForm> finer_forms;
   // A suite leaves them out, and a finding is known only after one of them.
   Triggers triggers;
-  std::string seek;      // the test case that tries them anyway; empty: the first that has one
+  std::string seek;      // a test case that tries them anyway, before the first that has each
   int64_t max_keys = 0;  // a finding on more keys is not known; 0: no limit
 };
 

@@ -48,8 +48,8 @@ std::string link_td(const IndexEntry& entry) {
 }
 
 std::string verdict_td(const IndexEntry& entry) {
-  if (entry.state == EntryState::kValid && entry.has_reservations && !entry.negative_control)
-    return R"(<td><span class="word unknown">valid, with reservations</span></td>)";
+  if (entry.state == EntryState::kValid && entry.has_gaps && !entry.negative_control)
+    return R"(<td><span class="word unknown">valid, with gaps</span></td>)";
   const std::string_view state = state_name(entry.state);
   return fmt::format(R"(<td><span class="word {}">{}{}</span></td>)",
                      entry.negative_control ? "control" : state,
@@ -177,7 +177,7 @@ std::string certificates_listing(const ResultIndex& index) {
     rows.push_back(identity_tds(entry) +
                    (entry.apart_from_known && !entry.is_shard
                         ? verdict_td({.state = entry.apart_from_known.value_or(entry.state),
-                                      .has_reservations = entry.has_reservations})
+                                      .has_gaps = entry.has_gaps})
                         : text_td("")) +
                    failures_td(entry) + reason_td(entry));
   }

@@ -86,7 +86,7 @@ std::optional<int64_t> count_in(const Verdict& verdict, std::string_view checker
 void take_run_verdict(const Verdict& verdict, IndexEntry& entry) {
   entry.state = state_named(to_string(verdict.word()));
   entry.reason = verdict.reason;
-  entry.has_reservations = !unchecked_in(verdict).empty();
+  entry.has_gaps = !unchecked_in(verdict).empty();
   const std::vector<RunFinding> findings = findings_of(verdict);
   if (!entry.negative_control) entry.fingerprints = fingerprints(findings);
   for (const RunFinding& one : findings) entry.witnesses.emplace(one.fingerprint, one.witness);
@@ -162,11 +162,10 @@ Result<void> read_suite(IndexEntry& entry, SuiteLinks& links) {
   const std::string_view shard = document->text_or("shard", "");
   entry.is_shard = !shard.empty();
   const Value& rows = (*document)["clauses"];  // earlier releases have only these
-  entry.has_reservations =
-      (*document)["reservations"].is_array() ||
-      (rows.is_array() && std::ranges::any_of(rows.as_array(), [](const Value& row) {
-         return row.bool_or("accepted", false);
-       }));
+  entry.has_gaps = (*document)["reservations"].is_array() ||
+                   (rows.is_array() && std::ranges::any_of(rows.as_array(), [](const Value& row) {
+                      return row.bool_or("accepted", false);
+                    }));
   if (entry.is_shard) entry.test += fmt::format(", part {}", shard);
   links = read_suite_links(*document, entry);
   entry.state = finished ? state_named(document->text_or("word", "")) : EntryState::kUnfinished;

@@ -44,7 +44,7 @@ struct IndexEntry {
   // Of certificates only.
   bool is_shard = false;
   bool is_labelled = false;
-  bool has_reservations = false;
+  bool has_gaps = false;
   std::optional<EntryState> apart_from_known;
   std::map<std::string, int64_t> covered;  // by space, in this night and those before it
   std::vector<std::string> shards;         // of a merge: their folders, which have no entries

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::string_view kPageStyle = R"css(
 h1 { align-items: center; font-size: 20px; color: var(--soft); } h1 .badge { padding: 6px 18px; font-size: 22px; color: var(--paper); background: var(--tone); }
-.reserved h1 .valid { --tone: var(--doubt); } .reserved h1 .valid::after { content: "with reservations"; font-size: 13px; }
+.reserved h1 .valid { --tone: var(--doubt); } .reserved h1 .valid::after { content: "with gaps"; font-size: 13px; }
 .lead { margin: 14px 0 0; font-size: 22px; line-height: 1.3; font-weight: 650; overflow-wrap: anywhere; }
 .absent { --tone: var(--faint); } td .badge { padding: 0 8px; border-width: 1px; font-size: 11px; } td .badge.absent { border-style: dashed; }
 .notice { margin: 0 0 12px; padding: 8px 12px; border-left: 3px solid var(--doubt); background: var(--panel); overflow-wrap: anywhere; }
@@ -155,7 +155,7 @@ std::string certificate_html(const Certificate& certificate) {
   return fmt::format(
       "{}{}<main{}>\n{}</main>\n{}", page_start(title, certificate_page::kPageStyle),
       certificate.stories.empty() ? "" : svg_definitions(),
-      certificate.assessment.actual.reservations().empty() ? "" : R"( class="reserved")",
+      certificate.assessment.actual.gaps().empty() ? "" : R"( class="reserved")",
       to_html(certificate_page::document_of(certificate)), kPageEnd);
 }
 

@@ -271,9 +271,11 @@ std::string settings_text(const std::map<std::string, std::string>& settings) {
 
 std::string known_failures_note(const Certificate& certificate) {
   const Assessment& assessment = certificate.assessment;
-  if (std::ranges::count(assessment.failures, FailureStatus::kKnown, &FailureGroup::status) == 0)
-    return "";
   const Conclusion& rest = assessment.apart_from_known;
+  if (std::ranges::count(assessment.failures, FailureStatus::kKnown, &FailureGroup::status) == 0)
+    return rest.verdict == Status::kValid && certificate.verdict() != Status::kValid
+               ? "No known failure showed. What their triggers left out does not fail the command."
+               : "";
   const std::string skipped =
       assessment.skipped.empty()
           ? ""

@@ -155,7 +155,7 @@ Rows notices(const Certificate& certificate, size_t max) {
       known.push_back(fmt::format(
           "{}: {}{}", failure_status_name(group.status), group.entry.fingerprint,
           group.runs.empty() ? "" : " (" + counted(std::ssize(group.runs), "run", "runs") + ")"));
-    if (!group.covered.empty()) warnings.push_back(coarse_entry_warning(group));
+    if (!group.why_new.empty()) warnings.push_back(group.why_new);
   }
   std::ranges::move(power_loss_lines(certificate), std::back_inserter(warnings));
   for (const CertificateCell& cell : certificate.cells) {
@@ -178,7 +178,7 @@ Rows notices(const Certificate& certificate, size_t max) {
   add_rows(rows, "Warning", warnings, std::max<size_t>(max, 3));
   // A failure leaves much undone, and comes first.
   if (assessment.new_failures.empty() || max > 1) {
-    add_rows(rows, "Reservation", assessment.actual.reservations(), std::max<size_t>(max, 2));
+    add_rows(rows, "Gap", assessment.actual.gaps(), std::max<size_t>(max, 2));
     add_rows(rows, "Growing", growth_lines(certificate), max);
   }
   // Other verdicts lead with their whole reason.

@@ -35,13 +35,13 @@ constexpr size_t kAll = SIZE_MAX;
 // A store's answer can be of any length.
 std::string bounded(std::string_view text) { return report::shortened(text, report::kQuotedMax); }
 
-bool has_reservations(const Report& report) {
+bool has_gaps(const Report& report) {
   return report.headline.outcome == Outcome::kValid && !report.evidence.unchecked.empty();
 }
 
 report::Span verdict_word(const Report& report) {
   return {.text = report.headline.word,
-          .style = std::string(to_string(has_reservations(report) ? Outcome::kUnknown : report.headline.outcome))};
+          .style = std::string(to_string(has_gaps(report) ? Outcome::kUnknown : report.headline.outcome))};
 }
 
 std::string colored_word(const Report& report, const TextOptions& options) {
@@ -253,7 +253,7 @@ std::string text_summary(const Report& report, const TextOptions& options) {
 std::string text_verdict(const Report& report, const TextOptions& options) {
   std::string text = colored_word(report, options);
   if (const std::string names = fingerprint(report.verdict); !names.empty()) text += " (" + report::printable(bounded(names)) + ")";
-  if (has_reservations(report)) text += ", with reservations";
+  if (has_gaps(report)) text += ", with gaps";
   if (is_known_failure(report.verdict, report.info)) text += ", a known failure";
   if (!report.info.expected.empty()) text += report.info.as_expected ? ", as expected" : ", not as expected";
   if (!all_met(report.requirements)) text += ", and a requirement was missed";

@@ -201,7 +201,7 @@ void certificate_fields(JsonFields& f, Certificate& x) {
   f(kAlways, "rules", x.rules, "the version of the rules by which it was judged",
     RangeForm{1, kRules});
   f.through(
-      kIfSet, "reservations", [&] { return assessment.actual.reservations(); },
+      kIfSet, "reservations", [&] { return assessment.actual.gaps(); },
       [&](Texts all) { assessment.actual.unchecked = std::move(all); },
       "what `assay verify --strict` refuses");
   f.derived(

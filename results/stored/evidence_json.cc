@@ -64,9 +64,7 @@ static void fields(JsonFields& f, RunFinding& x) {
   f(kSparse, "time", x.time);
   f(kIfSet, "keys", x.keys, "on how many it showed");
   f(kIfSet, "in_list", x.in_list);
-  f.through(
-      kSparse, "part", [&] { return x.consequence ? symptom_of(x).part : ""; },
-      [&](std::string part) { x.variant = std::move(part); });
+  f(kIfSet, "own_fingerprint", x.own_fingerprint, "of a consequence, which an entry must list");
 }
 
 static void fields(JsonFields& f, PowerLosses& x) {

@@ -48,7 +48,7 @@ TEST_F(AgedCluster, AShortSoakHasItsNamedFaultAndAllOfItsTime) {
   EXPECT_EQ(history->header().raw["timing"]["load"], Value(seconds(9).count));
 }
 
-TEST_F(AgedCluster, ADefaultFaultThatASoakMissedIsAReservation) {
+TEST_F(AgedCluster, ADefaultFaultThatASoakMissedIsAGap) {
   const Ended ended = simulate("--nodes 3 --seed 1 --rate 50 --soak 5s --time-limit 5s --fill 64");
   EXPECT_EQ(ended.code, 0) << ended.err;
   EXPECT_THAT(ended.json()["unchecked"].to_json(),

@@ -167,7 +167,7 @@ TEST_F(Assessed, SequencesAimReadOnlyTransactions) {
 }
 
 TEST_F(Assessed, AKnownFailureDoesNotExcuseAFaultThatNeverTookEffect) {
-  write("known.json", R"([{"symptoms": ["watch/*"], "reason": "known"}])");
+  write("known.json", R"([{"symptoms": ["watch/bookmarkable"], "reason": "known"}])");
   const Ended ended = certify(
       R"({"name": "dud", "workload": "watch", "nemesis": "messages:all", "time_limit": "12s", "set": {"messages.type": "snapshot-chunk"}})",
       "--set sim.bug=watch-progress-ahead --known-failures known.json");
@@ -205,7 +205,7 @@ TEST_F(Assessed, VerifyNoticesAnEditToAnyFile) {
        "guarantee H1: faults_bit: expected 9"},
       {"certificate.json", R"("host": ")", R"("host": "x)", "certificate.json: changed"},
       {"certificate.json", R"("not reached")", R"("tested")", "expected tested, found not reached"},
-      {"certificate.json", R"("rules": 8)", R"("rules": 2)", "certificate.json: changed"},
+      {"certificate.json", R"("rules": 9)", R"("rules": 2)", "certificate.json: changed"},
       {"certificate.html", R"(invalid">INVALID)", R"(valid">VALID)",
        "certificate.html: expected the verdict invalid"},
       {"certificate.html", R"(<td><span class="badge invalid">INVALID)",

@@ -45,7 +45,7 @@ TEST_F(Nights, TheProposedEntryMakesTheNightGreenAndHidesNoOtherBug) {
   night(1, "c", known + " --set sim.bug=guard-checked-before-proposal");
 }
 
-TEST_F(Nights, TheStrictGateAcceptsAListedTriggerAndNamesIdleEntries) {
+TEST_F(Nights, TheGateAcceptsANamedTriggerAndNamesIdleEntries) {
   const auto list = [&](const char* expires) {
     const std::string entry = fmt::format(
         R"({{"symptoms": ["crash: *"], "triggers": [{{"fault": "power-loss"}}], "seek": "churn",
@@ -53,16 +53,16 @@ TEST_F(Nights, TheStrictGateAcceptsAListedTriggerAndNamesIdleEntries) {
         expires);
     write("known.json", fmt::format("[{0}, {0}]", entry));
   };
-  const std::string gate =
-      "verify --strict --backend sim --profile p.json --known-failures known.json ";
+  const std::string known = "--known-failures known.json --allow-untested power-loss";
+  const std::string gate = "verify --backend sim --profile p.json " + known + " ";
   const std::string bug = " --set sim.bug=torn-tail-fatal --set sim.invariants=false";
   list("2999-01-01");
-  const std::string progress = night(0, "a", "--known-failures known.json" + bug).err;
+  const std::string progress = night(0, "a", known + bug).err;
   EXPECT_THAT(progress, HasSubstr("churn.known-1"));
   EXPECT_THAT(progress, testing::Not(HasSubstr("known-2"))) << "one run seeks for both entries";
   EXPECT_THAT(expect_exit(0, gate + "nights/a" + bug).out, HasSubstr("untested under power-loss"));
 
-  night(0, "fixed", "--known-failures known.json");
+  night(0, "fixed", known);
   EXPECT_THAT(expect_exit(0, gate + "nights/fixed").out, HasSubstr("remove its entry"));
   list("2020-01-01");
   EXPECT_THAT(expect_exit(5, gate + "nights/a" + bug).out,

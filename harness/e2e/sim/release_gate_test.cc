@@ -106,7 +106,7 @@ TEST_F(Gate, ComparesDurationsAndTheRateByValue) {
               testing::AllOf(HasSubstr("--op-timeout: "), HasSubstr("--rate: ")));
 }
 
-TEST_F(Gate, RefusesAReservationThatWasNotNamedAndIfStrictAnyOther) {
+TEST_F(Gate, RefusesAGapThatWasNotNamedAndIfStrictAnyOther) {
   const std::string named = "--allow-untested self-check";
   EXPECT_THAT(certify(0, named),
               testing::ContainsRegex("all [0-9]+ deliberate errors were detected"));
@@ -119,7 +119,7 @@ TEST_F(Gate, RefusesAReservationThatWasNotNamedAndIfStrictAnyOther) {
   EXPECT_THAT(gate(5), HasSubstr("NOT ACCEPTED: --allow-untested"));
   EXPECT_THAT(gate(5, named + " --strict"), HasSubstr("--strict: a planted different hash passed"));
   expect_exit(0, "index c");
-  EXPECT_THAT(text_of_file(path("c/index.html")), HasSubstr("valid, with reservations"));
+  EXPECT_THAT(text_of_file(path("c/index.html")), HasSubstr("valid, with gaps"));
 
   // No other workload has transactions.
   rewrite("c", [](Certificate& certificate) {
@@ -230,12 +230,54 @@ TEST_F(Gate, AcceptsMergedShardsUnlessOneWasCut) {
   gate(0, "--allow-partial", "cut");
 }
 
-TEST_F(Gate, AcceptsAFixedBugWhoseTriggerWasLeftOut) {
+TEST_F(Gate, AFaultThatATriggerTurnsOffIsAGap) {
   write("k.json",
         R"([{"symptoms": ["lost-write"], "triggers": [{"fault": "power-loss"}], "reason": "r"}])");
-  certify(0, "--known-failures k.json");
-  EXPECT_THAT(gate(0, "--known-failures k.json"), HasSubstr("untested under power-loss"));
-  gate(5, "");
+  const std::string known = "--known-failures k.json",
+                    named = known + " --allow-untested power-loss";
+  EXPECT_THAT(certify(0, known + " --plan"), HasSubstr("VACUOUS at best"));
+  EXPECT_THAT(certify(4, known), HasSubstr("--allow-untested power-loss"));
+  gate(5, known);
+  EXPECT_THAT(gate(0, named), HasSubstr("untested under power-loss"));
+  gate(5, named + " --strict");
+  gate(5, "--allow-untested power-loss");
+
+  certify(0, named, "named");
+  gate(0, named, "named");
+  EXPECT_THAT(gate(5, known, "named"), HasSubstr("expected a test of power-loss"));
+}
+
+TEST_F(Gate, AnEntryDoesNotHideAVacuousRun) {
+  write("k.json",
+        R"([{"symptoms": ["lost-write"], "triggers": [{"fault": "kill"}], "reason": "r"}])");
+  write("p.json", R"({"extends": "base.json", "cases": [{"name": "starved", "workload": "register",
+      "nemesis": "partition,kill", "time_limit": "2s", "thresholds": {"ok_per_f": 100000}}]})");
+  const std::string named = "--known-failures k.json --allow-untested kill,power-loss";
+  EXPECT_THAT(certify(4, named), HasSubstr("insufficient coverage in starved"));
+  gate(5, named);
+}
+
+TEST_F(Gate, EachTriggerOfAnEntryIsSought) {
+  write("k.json", R"([{"symptoms": ["stale-read"], "reason": "r",
+      "triggers": [{"fault": "partition"}, {"fault": "restart"}]}])");
+  write("p.json",
+        R"({"defaults": {"nodes": 3, "rate": 100, "time_limit": "5s", "workload": "churn"},
+      "cases": [{"name": "cuts", "nemesis": "partition"},
+                {"name": "crashes", "nemesis": "power-loss:all", "min_faults": 3}]})");
+  EXPECT_THAT(
+      certify(1, "--known-failures k.json --set sim.bug=log-not-synced --set sim.invariants=false"),
+      testing::AllOf(HasSubstr("cuts.known-1"), HasSubstr("crashes.known-1")));
+}
+
+TEST_F(Gate, AnEntryForStaleReadsExcusesNoLostWrite) {
+  write("k.json", R"([{"symptoms": ["stale-read"], "secondary": ["*"], "reason": "r"}])");
+  EXPECT_THAT(
+      expect_exit(1,
+                  "run --backend sim --workload churn --nemesis partition,power-loss "
+                  "--sequences leader-isolated,old-leader-returns,cluster-restart --nodes 3 "
+                  "--rate 100 --time-limit 10s --set sim.bug=log-flushed-by-timer "
+                  "--set sim.invariants=false --known-failures k.json --seed 1"),
+      HasSubstr("matches nothing"));
 }
 
 TEST_F(Gate, AcceptsOnlyTheKnownFailuresThatItIsGiven) {
@@ -250,7 +292,7 @@ TEST_F(Gate, AcceptsOnlyTheKnownFailuresThatItIsGiven) {
   gate(0, bug + " --expect invalid", "fast");
   for (const char* other :
        {R"([{"symptoms": ["stale-read"], "reason": "r"}])",
-        R"([{"symptoms": ["watch/*"], "reason": "r", "expires": "2020-01-01"}])"}) {
+        R"([{"symptoms": ["watch/bookmarkable"], "reason": "r", "expires": "2020-01-01"}])"}) {
     write("k.json", other);
     gate(5, known);
   }

@@ -79,7 +79,7 @@ const AgedCase kSlowAgedCases[] = {
      "--time-limit=2s --nemesis=backup --set=s.flaw=restored-drops-writes", 1,
      "restore/backup/failed"},
     {"RestoredFeedIsDead", "--time-limit=2s --nemesis=backup --set=s.flaw=restored-feed-dead", 4,
-     "feed did not come back.*with reservations"},
+     "feed did not come back.*with gaps"},
     {"DeletedKeysReturn",
      "--time-limit=2s --soak=30s --fill=64 --nemesis=pause --set=s.flaw=graves-rise", 1,
      "of the key s1-k.*deleted it"},
@@ -153,7 +153,7 @@ TEST(AgedSuites, ASoakGoesOnPastAKnownFailureWhichItKeeps) {
   EXPECT_EQ(run(with_aged_store(verify)).code, 5);
 }
 
-TEST(AgedSuites, ASoakThatAFailureEndedIsAReservationOnceThatIsKnown) {
+TEST(AgedSuites, ASoakThatAFailureEndedIsAGapOnceThatIsKnown) {
   const ScratchFolder out;
   const std::string options = " --profile=./soak.json --set=s.flaw=index-skips-load";
   EXPECT_EQ(run(with_aged_store("certify --target=./s.json --seed=1 --control-time=0 --out=" +

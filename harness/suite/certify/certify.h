@@ -19,7 +19,7 @@ namespace assay {
 ExitCode certify(const CertifyOptions& options, Console& console, Certificate* made = nullptr);
 
 // What the certificate would say if every test case went as planned.
-Conclusion best_conclusion(const CertifyRequest& request, const Suite& suite);
+Conclusion best_conclusion(const CertifyRequest& request, const Suite& suite, const KnownFailures& known = {});
 
 // Prints what would be tested and what would not, the test cases and the expected duration. Runs
 // nothing.

@@ -125,6 +125,8 @@ class GateCheck {
   }
 
   bool was_tested(const std::string& name) const {
+    for (const CertificateCell& cell : certificate_.cells)
+      if (std::ranges::count(cell.evidence.purpose.left_out, name, &ItemId::name) > 0) return false;
     if (const auto fault = parse_required_fault(name))
       return !certificate_.untestable.reasons.contains(*fault);
     return std::ranges::any_of(certificate_.inventory.items, [&](const InventoryItem& one) {

@@ -20,7 +20,7 @@ struct ReleaseGate {
   CertifyRequest options;
   std::optional<Nanos> time_limit;  // the least time budget; none: the profile's
   bool allow_partial = false;       // accepts a suite that --max-time or --fail-fast stopped
-  bool strict = false;              // refuses every reservation
+  bool strict = false;              // refuses every gap
 };
 
 // Why the conclusion is not accepted; nothing if it is.

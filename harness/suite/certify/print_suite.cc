@@ -5,6 +5,7 @@
 #include "checkers/base/json_text.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/certify/certify.h"
+#include "harness/suite/planning/avoidance.h"
 #include "harness/suite/planning/priorities.h"
 #include "harness/suite/planning/probe.h"
 #include "harness/suite/planning/purpose.h"
@@ -118,7 +119,7 @@ Nanos side_by_side(const Suite& suite, const std::set<size_t>& cases, const Jobs
   return schedule.time_left({});
 }
 
-Value plan_to_value(const CertifyRequest& request, const Suite& suite) {
+Value plan_to_value(const CertifyRequest& request, const Suite& suite, const Conclusion& best) {
   std::set<size_t> all;
   while (all.size() < suite.cells.size()) all.insert(all.size());
   const std::set<size_t> required = required_cases(suite, all, {}, {});
@@ -131,7 +132,6 @@ Value plan_to_value(const CertifyRequest& request, const Suite& suite) {
          {Symbol("for"),
           list_to_value(cell.members, [](const SuiteCell& one) { return Value(one.cell.id); })},
          {Symbol("spec"), spec_to_value(cell.cell.spec)}}));
-  const Conclusion best = best_conclusion(request, suite);
   return Value::object({{Symbol("format"), "assay-suite-plan"},
                         {Symbol("version"), 1},
                         {Symbol("target"), request.target},
@@ -182,12 +182,16 @@ std::string duration_text(const CertifyRequest& request, const Suite& suite,
 
 }  // namespace
 
-Conclusion best_conclusion(const CertifyRequest& request, const Suite& suite) {
-  std::vector<CertificateCell> records(suite.cells.size());
-  std::ranges::transform(suite.cells, records.begin(), best_record);
+Conclusion best_conclusion(const CertifyRequest& request, const Suite& suite,
+                           const KnownFailures& known) {
+  std::vector<CertificateCell> records;
+  for (SuiteCell cell : suite.cells) {
+    if (!cell.control_for) set_avoided(known.triggers(), cell);
+    records.push_back(best_record(cell));
+  }
   CertifyRequest unmeasured = request;
   unmeasured.requirements.clear();
-  return make_certificate(unmeasured, suite, std::move(records)).assessment.actual;
+  return make_certificate(unmeasured, suite, std::move(records), known).assessment.apart_from_known;
 }
 
 Result<void> print_suite(const CertifyOptions& options, Console& console) {
@@ -197,8 +201,9 @@ Result<void> print_suite(const CertifyOptions& options, Console& console) {
     if (auto probed = probe_machines(request, console); !probed) return probed;
   const auto suite = make_suite(request, 0);
   if (!suite) return suite.error();
+  const Conclusion best = best_conclusion(request, *suite, options.known_failures);
   if (console.json()) {
-    std::fputs(pretty_json(plan_to_value(request, *suite)).c_str(), stdout);
+    std::fputs(pretty_json(plan_to_value(request, *suite, best)).c_str(), stdout);
     return {};
   }
   constexpr size_t kRunsShownMax = 6;
@@ -206,7 +211,7 @@ Result<void> print_suite(const CertifyOptions& options, Console& console) {
   const auto runs = shows_runs ? runs_text(*suite) : std::string();
   if (!runs) return runs.error();
   console.say(plan_section("warning", unmatched_names(*suite, options.known_failures)) +
-              scope_text(*suite, best_conclusion(request, *suite), console.verbose()) + *runs +
+              scope_text(*suite, best, console.verbose()) + *runs +
               duration_text(request, *suite, options) +
               (console.verbose() ? "" : "-v lists every test case and item\n"));
   return {};

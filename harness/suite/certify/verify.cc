@@ -373,7 +373,7 @@ void add_unmet_verdict(const ReleaseGate& gate, Verification& verification, std:
   for (const KnownFailure& entry : gate.known.entries)
     if (entry.reason == kNotTriaged)
       unmet.push_back(fmt::format("--strict: the known failure {} is {}; give it a reason", entry.fingerprint, kNotTriaged));
-  for (const std::string& line : conclusion.reservations()) unmet.push_back("--strict: " + line);
+  for (const std::string& line : conclusion.gaps()) unmet.push_back("--strict: " + line);
   if (const std::string gap = verification.unchecked_text(); !gap.empty()) unmet.push_back("--strict: it was verified" + gap);
 }
 

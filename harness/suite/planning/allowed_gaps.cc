@@ -5,7 +5,7 @@
 #include "checkers/base/formatting.h"
 #include "checkers/base/unmatched_name.h"
 #include "nemesis/selection.h"
-#include "results/assessment/reservations.h"
+#include "results/assessment/gaps.h"
 #include "targets/api/target.h"
 
 namespace assay {
@@ -26,7 +26,10 @@ std::set<std::string> allowed_gaps(const CertifyRequest& request, const Inventor
   // Nobody releases a demo store, and its certificate must work on any machine.
   const TargetInfo* info = find_target(request.target);
   const bool is_demo = info != nullptr && info->demo;
-  if (is_demo) names.emplace(required_fault_name(FaultEffect::kPowerLoss));
+  const ItemId power_loss = standard_fault(FaultEffect::kPowerLoss);
+  for (const InventoryItem& one : inventory.items)
+    if (is_demo && one.id == power_loss && one.status == ItemStatus::kImpossible)
+      names.insert(power_loss.name);
   if (request.no_trace) names.emplace(standard_nemesis(FaultEffect::kClock).kind());
 
   std::vector<InventoryItem> impossible = inventory.items;

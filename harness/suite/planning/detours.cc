@@ -35,6 +35,28 @@ SuiteCell alone(SuiteCell cell) {
   return cell;
 }
 
+// The case that the entry names, and the first with each trigger that those before it lack.
+std::vector<const SuiteCell*> cases_that_seek(const KnownFailure& entry,
+                                              const std::vector<SuiteCell>& cells,
+                                              bool only_named) {
+  std::vector<const SuiteCell*> chosen;
+  for (const SuiteCell& cell : cells)
+    if (chosen.empty() && cell.cell.id == entry.seek && !cell.control_for) chosen.push_back(&cell);
+  if (only_named) return chosen;
+  for (const Trigger& trigger : entry.triggers) {
+    const auto meets_it = [&](const SuiteCell* cell) {
+      return spec_avoiding(cell->cell.spec, {trigger}).has_value();
+    };
+    if (std::ranges::any_of(chosen, meets_it)) continue;
+    const auto found = std::ranges::find_if(cells, [&](const SuiteCell& cell) {
+      return !cell.control_for && !cell.cell.spec.soak && !cell.purpose.beyond_claims &&
+             meets_it(&cell);
+    });
+    if (found != cells.end()) chosen.push_back(&*found);
+  }
+  return chosen;
+}
+
 }  // namespace
 }  // namespace detours
 
@@ -46,25 +68,19 @@ std::vector<SuiteCell> Detours::seeking_runs(const Suite& suite,
   std::vector<std::pair<std::string, Triggers>> sought;
   for (const KnownFailure& entry : known_.entries) {
     if (entry.expired || entry.triggers.empty()) continue;
-    const auto is_named = [&](const SuiteCell& cell) { return cell.cell.id == entry.seek; };
-    auto found = std::ranges::find_if(cells, is_named);
-    if (found == cells.end() && request.shard == 1)
-      found = std::ranges::find_if(cells, [&](const SuiteCell& cell) {
-        return !cell.control_for && !cell.cell.spec.soak && !cell.purpose.beyond_claims &&
-               spec_avoiding(cell.cell.spec, entry.triggers);
-      });
-    if (found == cells.end() || found->control_for) continue;
-    const std::pair goal(found->cell.id, entry.triggers);
-    if (std::ranges::count(sought, goal) > 0) continue;  // one run serves both entries
-    sought.push_back(goal);
-    SuiteCell run = detours::alone(*found);
-    run.name = run.cell.id += fmt::format(".known-{}", &entry - known_.entries.data() + 1);
-    run.purpose.repeats_failure = true;
-    run.items.clear();
-    Triggers others = known_.triggers();
-    for (const Trigger& own : entry.triggers) std::erase(others, own);
-    set_avoided(others, run);
-    runs.push_back(std::move(run));
+    for (const SuiteCell* cell : detours::cases_that_seek(entry, cells, request.shard != 1)) {
+      const std::pair goal(cell->cell.id, entry.triggers);
+      if (std::ranges::count(sought, goal) > 0) continue;  // one run serves both entries
+      sought.push_back(goal);
+      SuiteCell run = detours::alone(*cell);
+      run.name = run.cell.id += fmt::format(".known-{}", &entry - known_.entries.data() + 1);
+      run.purpose.repeats_failure = true;
+      run.items.clear();
+      Triggers others = known_.triggers();
+      for (const Trigger& own : entry.triggers) std::erase(others, own);
+      set_avoided(others, run);
+      runs.push_back(std::move(run));
+    }
   }
   return runs;
 }

@@ -29,7 +29,7 @@ class Detours {
   // What the suite's runs leave out now.
   const Triggers& avoided() const { return avoided_; }
   const std::vector<Failure>& failures() const { return failures_; }
-  // For each known failure with a trigger, one of the suite's runs that does not leave it out.
+  // For each trigger of a known failure, one of the suite's runs that does not leave it out.
   std::vector<SuiteCell> seeking_runs(const Suite& suite, const CertifyRequest& request) const;
 
   void learn(const CertificateCell& record);

@@ -12,7 +12,10 @@ namespace {
 // only its worst cause.
 std::vector<int> evidence_gaps(const Suite& suite, const std::vector<RunEvidence>& runs) {
   std::vector<int> gaps;
-  const UntestableFaults untestable = suite.untestable.with_left_out(runs);
+  UntestableFaults untestable = suite.untestable.with_left_out(runs);
+  // The gate may yet accept what a trigger left out, and then needs all the other evidence.
+  for (const auto& [fault, reason] : untestable.reasons)
+    if (reason == kAvoidsFailure) untestable.allowed.emplace(required_fault_name(fault));
   for (const Obligation& obligation : suite.obligations.guarantees) {
     const GuaranteeResult row = assess_guarantee(obligation, suite.obligations, runs, untestable);
     gaps.push_back(row.status != Status::kValid && !row.accepted);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/base/formatting.h"
 #include "checkers/base/unmatched_name.h"
 #include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/triage.h"
@@ -22,11 +23,14 @@ std::vector<std::string> unmatched_fingerprints(const KnownFailures& known) {
         entry.symptoms.empty() ? std::vector{entry.fingerprint} : entry.symptoms;
     names.insert(names.end(), entry.secondary.begin(), entry.secondary.end());
     for (const std::string& name : names) {
-      std::string word = first_word(name);
-      if (const size_t star = word.find('*'); star != std::string::npos) word.resize(star + 1);
-      if (std::ranges::none_of(words,
-                               [&](const std::string& one) { return matches_pattern(word, one); }))
-        warnings.push_back(unmatched_name("known failures", word, "kind of fingerprint", words));
+      if (name.find('*') != std::string::npos && !is_crash_pattern(name)) {
+        warnings.push_back(fmt::format(
+            R"(known failures: {:?} matches nothing, because * stands only for text after "crash: "; list each fingerprint)",
+            name));
+      } else if (std::ranges::count(words, first_word(name)) == 0) {
+        warnings.push_back(
+            unmatched_name("known failures", first_word(name), "kind of fingerprint", words));
+      }
     }
   }
   return warnings;

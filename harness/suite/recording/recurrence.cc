@@ -28,7 +28,7 @@ int64_t runs_needed(const RecurrenceOptions& options) {
 std::string missed_opportunity(const RunAttempt& attempt, const RecurrenceOptions& options) {
   const RunEvidence run = without_excused(attempt.evidence(), options.known);
   if (run.completion == Status::kFailed) return "the harness failed: " + attempt.reason;
-  if (!run.findings.empty()) return "another failure may hide it: " + run.findings[0].fingerprint;
+  if (!run.findings.empty()) return "another failure may hide it: " + run.findings[0].name();
   if (run.completion >= Status::kUnknown) return "undecided: " + run.reason;
   if (attempt.printed["operations"]["ok"] == Value(0)) return "no operation succeeded";
   for (const std::string& kind : options.faults) {

@@ -21,7 +21,7 @@ TEST(RequestJson, IsWrittenAsItWasRead) {
        {R"("profile_hash":"HASH","rules":3,"timing":{},"unavailable_faults":{}})",
         R"("backend":"sim","label":"v2","cases":["a"],"no_pack":true,"no_trace":true,)"
         R"("net":"proxy","hosts":"h.json","nodes":5,"profile_hash":"HASH",)"
-        R"("require":["failover<2s"],"rules":8,)"
+        R"("require":["failover<2s"],"rules":9,)"
         R"("allow_untested":["power-loss"],"timing":{"op-timeout":"2s"},)"
         R"("unavailable_faults":{"freeze":"needs root"}})"}) {
     std::string text = head + rest;

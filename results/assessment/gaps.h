@@ -10,12 +10,12 @@ namespace assay {
 std::string blind_spot(const RunEvidence& run, Guarantee guarantee);
 
 // A line for each cause, with its first test case.
-std::vector<std::string> reservations_of_runs(std::span<const RunEvidence> runs);
+std::vector<std::string> gaps_of_runs(std::span<const RunEvidence> runs);
 // "; not checked: 2 sources", or nothing.
 std::string unchecked_caveat(std::span<const RunEvidence> runs);
 
 // Empty unless tracing broke the store.
-std::string tracer_reservation(std::span<const RunEvidence> runs);
+std::string tracer_gap(std::span<const RunEvidence> runs);
 
 // What the runs left open, by the names under which a user accepts it: "unchecked-exit".
 // What a soak missed is no gap, because other test cases answer for each claim and fault.

@@ -1,4 +1,4 @@
-#include "results/assessment/reservations.h"
+#include "results/assessment/gaps.h"
 
 #include "checkers/base/formatting.h"
 #include "checkers/fact_table.h"
@@ -87,7 +87,7 @@ std::string blind_spot(const RunEvidence& run, Guarantee guarantee) {
   return "";
 }
 
-std::vector<std::string> reservations_of_runs(std::span<const RunEvidence> runs) {
+std::vector<std::string> gaps_of_runs(std::span<const RunEvidence> runs) {
   std::vector<std::string> lines;
   std::set<std::string> told;
   for (const RunEvidence& run : runs) {
@@ -124,7 +124,7 @@ std::set<std::string> all_unchecked_gaps() {
   return names;
 }
 
-std::string tracer_reservation(std::span<const RunEvidence> runs) {
+std::string tracer_gap(std::span<const RunEvidence> runs) {
   for (const RunEvidence& run : runs)
     if (const auto& crashes = run.purpose.tracer_crashes)
       return fmt::format(

@@ -1,15 +1,15 @@
-#include "results/assessment/reservations.h"
+#include "results/assessment/gaps.h"
 
 #include <gmock/gmock.h>
 
 namespace assay {
 namespace {
 
-TEST(Reservations, ARetryDoesNotHideAFailedAction) {
+TEST(Gaps, ARetryDoesNotHideAFailedAction) {
   std::vector<RunEvidence> attempts(2);
   attempts[0].superseded = true;
   attempts[0].unchecked = {{FactKind::kHash, "no hash"}, {FactKind::kAction, "no join"}};
-  EXPECT_THAT(reservations_of_runs(attempts), testing::ElementsAre(testing::EndsWith("no join")));
+  EXPECT_THAT(gaps_of_runs(attempts), testing::ElementsAre(testing::EndsWith("no join")));
   EXPECT_EQ(unchecked_caveat(attempts), "; not checked: 1 failed action");
 }
 
