@@ -44,7 +44,8 @@ Certificate steered_certificate(const Design& design, uint64_t seed, KnownFailur
   Truth truth;
   auto made =
       certify_model(design, seed, truth,
-                    {.known = std::move(known),
+                    {.members = R"(, "allow_untested": "partition,pause,kill,power-loss,restart")",
+                     .known = std::move(known),
                      .cases = {with("a", "partition,pause,kill"), with("b", "pause,power-loss"),
                                with("c", "partition,kill"), with("d", "partition,pause")},
                      .steers = true});

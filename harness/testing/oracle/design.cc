@@ -339,7 +339,7 @@ std::string to_string(const Design& design) {
     text += fmt::format(
         "; {} {} (n{}) {}{}",
         name_in(flaw.effect, {"loses", "corrupts", "repeats", "refuses", "hangs", "stalls", "spins",
-                              "stops replicating", "exits", "writes alone"}),
+                              "stops replicating", "exits", "writes alone", "reads old values"}),
         name_in(flaw.scope, {"everywhere", "on one node", "on some keys", "for one kind"}),
         flaw.node + 1,
         name_in(flaw.trigger, {"always", "after a restart", "after a failover", "in a partition",

@@ -31,6 +31,7 @@ enum class FlawEffect : uint8_t {
   kStopReplicating,
   kExit,
   kWriteAlone,  // a node without a quorum acknowledges writes
+  kStale,       // a read gets the first answer that its key ever had
 };
 enum class FlawScope : uint8_t { kAll, kOneNode, kSomeKeys, kOneKind };
 enum class FlawTrigger : uint8_t {
@@ -51,6 +52,7 @@ struct Flaw {
   bool first_run_only = false;     // as a rare bug
   bool spares_mismatches = false;  // a compare-and-set that would not match is still answered
   bool trickles = false;           // one request in ten is still served
+  bool is_brief = false;           // it ends after two seconds, and the design's sequel begins
 };
 
 // A flaw that shows only if one required item of the inventory is tested, and then for certain.
@@ -205,6 +207,7 @@ struct Design {
   bool guards_need_all = false;
   // Beside `flaw`. In each run, the first one to be triggered hides the others.
   std::vector<Flaw> rivals = {};  // NOLINT(readability-redundant-member-init): optional
+  std::optional<Flaw> sequel = std::nullopt;
 
   Retries retries() const { return clients ? clients->retries : Retries::kNever; }
   bool is_correct() const { return !flaw && !guards_need_all && retries() != Retries::kUnsafe; }

@@ -80,6 +80,10 @@ void FlawedStore::boot(sim::Machine& machine) {
 
 void FlawedStore::tick(int node) {
   store_.tick(node);
+  if (active_since_ != kNever && flaw_->is_brief && loop_.now() > active_since_ + seconds(2)) {
+    flaw_ = design_.sequel;
+    if (!flaw_) active_since_ = kNever;
+  }
   sim::Machine* machine = store_.ready_machine(node);
   if (is_whole()) last_whole_ = loop_.now();
   if (machine == nullptr || first_request_ == kNever) return;
@@ -213,6 +217,8 @@ Op FlawedStore::deliver(int node, const Op& request, Op answer) {
     if (answer.error) answer.error->current = {};
   }
   if (answer.type != OpType::kOk) return answer;
+  if (request.f == f::read && !answer.value.is_null())
+    first_reads_.try_emplace(request.key, answer);
   if (!is_lookup(request)) {
     acknowledged_.try_emplace(request.key, loop_.now());
   } else if (active_since_ != kNever && in_scope(node, request)) {
@@ -241,6 +247,11 @@ void FlawedStore::falsify(const Op& request, Op& answer) {
     answer.value = request.f == f::read ? Value() : Value::array({});
     if (design_.tokens) answer.revision = Token(int64_t{0});
     if (is_final(request)) truth_.broken.insert(Guarantee::kCommitBeforeAck);
+  } else if (has(kStale) && request.f == f::read && first_reads_.contains(request.key)) {
+    const Op& first = first_reads_.at(request.key);
+    answer.value = first.value;
+    answer.revision = first.revision;
+    answer.at = first.at;
   } else if (has(kRepeat)) {
     note_repeated_records(answer);
   } else if (has(kStopReplicating) && is_final(request)) {

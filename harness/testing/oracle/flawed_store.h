@@ -73,6 +73,7 @@ class FlawedStore {
   std::set<int> awaiting_restart_;
   std::map<int, Stint> stints_;
   std::map<Symbol, Nanos> acknowledged_;  // a key's first write
+  std::map<Symbol, Op> first_reads_;      // that found a value
   std::optional<Streak> streak_;
   bool stale_in_the_end_ = false;
 };

@@ -60,7 +60,7 @@ std::string story_of(uint64_t seed, const WayToRun& way, const Certificate& cert
                      to_string(certificate.verdict()), certificate.assessment.actual.reason);
 }
 
-// Empty for the one that may be only a reservation.
+// Empty for the one that may be only a gap.
 std::string fingerprint_of(const Design& design) {
   switch (design.copies.flaw) {
     case CopyBug::kBackupIsEmpty:
