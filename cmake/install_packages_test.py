@@ -129,6 +129,12 @@ class InstallTest(unittest.TestCase):
         self.assertEqual(calls[0], "update")
         self.assertEqual(calls[-1], "-y --no-install-recommends satisfy gone|store, helper")
 
+    def test_the_fuzzers_get_the_runtime_of_the_default_clang_whatever_else_is_offered(self):
+        shutil.copy(SOURCE / "packages.txt", self.root / "src")
+        self.script("bin/id", "echo 1000")
+        self.assertIn("'clang, libclang-rt-dev'",
+                      self.finish(self.start("--groups", "test-fuzzers"), 255))
+
     def test_the_advice_without_root_keeps_the_alternatives(self):
         (self.root / "src/packages.txt").write_text("[test]\ngone | store\n")
         self.script("bin/id", "echo 1000")
