@@ -2,6 +2,7 @@
 """Runs the SQL client on SQLite, as a node that can commit a change only while it has peers."""
 import argparse
 import importlib
+import re
 import sqlite3
 import sys
 import unittest
@@ -21,6 +22,7 @@ class Node(sql.Postgres):
     isolated = False
     code = None
     roles = ()  # the next answers of is_replica
+    has_router = False  # which sends a lone SELECT to a replica
 
     def connect(self, host, port):
         self.db = sqlite3.connect(":memory:", isolation_level=None)
@@ -40,12 +42,13 @@ class Node(sql.Postgres):
             self.db.execute("ROLLBACK")
             self.db.execute("BEGIN")
             raise sqlite3.OperationalError("no peers")
+        text = re.sub(r"^SET TRANSACTION [A-Z ]+; ", "", text)
         rows = self.db.execute(text.replace("%s", "?").replace(" FOR UPDATE", ""), arguments)
         self.fetchone, self.fetchall = rows.fetchone, rows.fetchall
         self.rowcount = rows.rowcount
 
-    def set_isolation(self, cursor, isolation):
-        self.level = isolation
+    def storage_of(self, cursor, table):
+        return ""
 
     def begin(self, cursor, isolation, on_replica):
         self.changed, self.level = False, isolation
@@ -57,7 +60,12 @@ class Node(sql.Postgres):
         return self.missing_table if "no such table" in str(error) else self.code
 
     def is_replica(self, cursor):
+        if self.has_router:
+            return not self.db.in_transaction
         return bool(self.roles) and self.roles.pop(0)
+
+    def close(self):
+        pass
 
 
 class SqlClient(unittest.TestCase):
@@ -68,6 +76,8 @@ class SqlClient(unittest.TestCase):
         self.session = sql.Sql(self.node)
         self.session.time_left = lambda: 1
         self.session.connect()
+        self.session.connected = True
+        sql.Sql.tables.clear()
 
     def ask(self, f, value=None):
         try:
@@ -105,7 +115,52 @@ class SqlClient(unittest.TestCase):
                      "FOR UPDATE; DELETE", "ROLLBACK TO SAVEPOINT undone", "INSERT INTO t_7 "):
             self.assertTrue(any(part in text for text in sent), part)
         self.assertIn("ROLLBACK", sent)
-        self.assertTrue(any(text.startswith("INSERT") and ";" not in text for text in sent))
+        self.assertTrue(any(re.fullmatch("SET [^;]*; INSERT [^;]*", text) for text in sent))
+
+    def lone_statement(self, *step):
+        """Returns the messages that the server gets."""
+        self.node.options.sql = "mixed"
+        self.ask("read")
+        with (mock.patch.object(mixes, "draw_mix", return_value=mixes.Mix(autocommits=1)),
+              mock.patch.object(self.node, "execute", wraps=self.node.execute) as execute):
+            self.session.perform({"f": "list-txn", "value": [list(step)], "mix": 1})
+        return [call.args[0] for call in execute.call_args_list]
+
+    def test_a_lone_statement_needs_no_setting_that_a_pooler_would_drop(self):
+        for step in (("append", "k4", 1), ("r", "k4", None)):
+            [message] = self.lone_statement(*step)
+            self.assertRegex(message, "^SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; [A-Z]+ ")
+
+    def test_behind_a_router_the_role_is_that_of_the_server_of_transactions(self):
+        self.node.has_router = True
+        self.assertEqual(self.ask("status"), {"role": "leader"})
+        self.assertEqual(self.ask("write", 1), "ok")
+        self.assertEqual(self.ask("read"), 1)
+        self.assertEqual(self.lone_statement("r", "k4", None)[-1], "COMMIT")
+        self.session.is_exempt = True
+        self.assertEqual(self.ask("write", 2), "ok")
+
+    def test_a_connection_that_breaks_before_commit_ends_the_session(self):
+        self.assertEqual(self.ask("write", 1), "ok")
+        self.session.cursor = mock.Mock(**{"execute.side_effect": sqlite3.OperationalError("gone")})
+        self.assertEqual(self.ask("register-txn", [["w", "k", 1]]), ("fail", "reset"))
+
+    def test_further_tables_are_stored_as_the_main_one(self):
+        options = "ENGINE=ROCKSDB COMMENT='a)'\n PARTITION BY KEY (`k`)"
+        shown = f"CREATE TABLE `t` (\n  `k` varbinary(255),\n  PRIMARY KEY (`k`)\n) {options}"
+        for dialect, row, wanted in ((sql.MariaDb, ["t", shown], f"INDEX (sk))  {options}"),
+                                     (sql.Postgres, ["orioledb"], "sk text) USING orioledb; "),
+                                     (sql.Postgres, None, "sk text) ; ")):
+            self.session.database = dialect.__new__(dialect)
+            self.session.cursor = mock.Mock(**{"fetchone.return_value": row})
+            self.assertIn(wanted, self.session.definition_of("t_7"))
+
+    def test_the_main_table_is_created_before_a_further_one(self):
+        self.node.options.sql = "mixed"
+        self.node.db.execute("DROP TABLE t")
+        self.node.storage_of = lambda cursor, table: cursor.execute(f"SELECT v FROM {table}") or ""
+        steps = [["append", "k1", 1]]
+        self.assertEqual(self.session.perform({"f": "list-txn", "value": steps})["value"], steps)
 
     def test_a_lone_statement_that_fails_may_have_committed(self):
         self.node.options.sql = "mixed"
@@ -157,7 +212,7 @@ class SqlClient(unittest.TestCase):
 
     def test_a_connection_follows_the_role_of_its_server(self):
         self.ask("write", 1)
-        self.node.roles = [True, True]
+        self.node.roles = [True] * 4
         self.assertEqual(self.ask("read"), ("fail", "not-leader"))
         self.assertEqual(self.ask("write", 2), ("fail", "not-leader"))
         self.assertEqual(self.ask("read"), 1)
@@ -167,7 +222,7 @@ class SqlClient(unittest.TestCase):
         self.node.roles = [False, True]
         self.assertEqual(self.ask("write", 1), ("fail", "not-leader"))
         self.assertIsNone(self.ask("read"))
-        self.node.roles = [False, False, True]
+        self.node.roles = [False, False, True, True]
         self.assertEqual(self.ask("write", 1), ("info", "unknown"))
 
     def test_only_global_privileges_exempt_from_read_only(self):

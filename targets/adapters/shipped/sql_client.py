@@ -52,10 +52,14 @@ class Sql(Session):
         except self.database.driver.Error as error:
             if self.database.code_of(error) != self.database.missing_table:
                 raise
-            self.cursor.execute(f"CREATE TABLE IF NOT EXISTS {table} {self.database.columns}"
-                                if table == self.table
-                                else self.database.indexed_table.format(table=table))
+            self.cursor.execute(self.definition_of(table))
         Sql.tables.add(table)
+
+    def definition_of(self, table: str) -> str:
+        if table == self.table:
+            return f"CREATE TABLE IF NOT EXISTS {table} {self.database.columns}"
+        storage = self.database.storage_of(self.cursor, self.table)  # the user may have chosen it
+        return self.database.indexed_table.format(table=table, storage=storage)
 
     def roll_back(self) -> None:
         """Closing the connection is a rollback too."""
@@ -145,6 +149,8 @@ class Sql(Session):
             outcome = self.failure(error, request["f"])
         except Unsuccessful as raised:
             outcome = raised
+        if isinstance(outcome, Fail) and not self.connected:  # a session's guarantees end here
+            outcome = Fail("reset", outcome.response["error"]["text"])
         self.with_statements(outcome.response)
         raise outcome
 
@@ -164,23 +170,25 @@ class Sql(Session):
 
     def execute(self, request: Json) -> Json:
         if request["f"] == "status":
-            is_replica = self.database.is_replica(self.cursor)
+            is_replica = self.database.transactions_reach_replica(self.cursor)
             self.cursor.execute("SELECT 1")
             return {"value": {"role": "follower" if is_replica else "leader"}}
         writes = not request["f"].startswith("read") and request["f"] not in LISTS
         cursor, tables = self.cursor, {self.table}
         if transaction := self.transaction:
-            writes, cursor, tables = transaction.writes, transaction, {*transaction.tables.values()}
+            writes, cursor = transaction.writes, transaction
+            tables.update(transaction.tables.values())
         # A switchover changes the role and keeps the connections.
-        on_replica = self.database.is_replica(self.cursor)
+        on_replica = self.database.transactions_reach_replica(self.cursor)
         if on_replica and (writes or self.database.options.reads != "replica"):
             raise Fail("not-leader")
-        for table in sorted(tables - Sql.tables):
+        for table in sorted(tables - Sql.tables):  # the main one comes first
             self.create_table(table)
         level = self.isolation_of(request["f"])[1].replace("-", " ").upper()
         unguarded = writes and self.is_exempt  # the server would not refuse it after a demotion
-        if transaction and not on_replica and not unguarded and transaction.autocommits():
-            self.database.set_isolation(cursor, level)
+        needs_begin = on_replica or unguarded or (self.database.splits_reads and not writes)
+        if transaction and not needs_begin and transaction.autocommits():
+            transaction.prefix = self.database.prefix_for_level(cursor, level)
             self.time_left()
             self.in_doubt = writes
             return {"value": transaction.run()}
@@ -201,7 +209,7 @@ class Sql(Session):
     def confirm_primary(self) -> None:
         """Follows a COMMIT, so no error here means a rollback."""
         with suppress(self.database.driver.Error):
-            if not self.database.is_replica(self.cursor):
+            if not self.database.transactions_reach_replica(self.cursor):
                 return
         raise Info("unknown", EXEMPT_USER)
 

@@ -3,6 +3,7 @@ import argparse
 import csv
 import importlib
 import io
+import os
 import re
 import sys
 from abc import ABC, abstractmethod
@@ -19,7 +20,7 @@ class Database(ABC):
     module: str  # the driver, and its Debian package
     package: str
     columns: str  # of a table that the client creates
-    indexed_table: str  # creates {table} with a further column sk, and an index on it
+    indexed_table: str  # creates {table} with a further column sk, an index on it, and {storage}
     upsert: str  # follows an INSERT, before the value for a row that exists
     old: str  # that row's value
     new: str  # the inserted value
@@ -29,6 +30,7 @@ class Database(ABC):
     lock_timeouts: set[Any]
     duplicate_key: Any
     missing_table: Any
+    splits_reads = False  # a router was seen to send a lone SELECT to a replica
 
     def __init__(self, options: argparse.Namespace) -> None:
         self.options = options
@@ -46,8 +48,15 @@ class Database(ABC):
         """Starts a transaction."""
 
     @abstractmethod
-    def set_isolation(self, cursor: Any, isolation: str) -> None:
-        """For the next statement, which commits by itself."""
+    def prefix_for_level(self, cursor: Any, isolation: str) -> str:
+        """Sets the level of the next statement, which commits by itself.
+
+        Returns the text that must precede that statement in its message.
+        """
+
+    @abstractmethod
+    def storage_of(self, cursor: Any, table: str) -> str:
+        """Returns the clause of CREATE TABLE that stores another table as this one."""
 
     @abstractmethod
     def code_of(self, error: Any) -> Any:
@@ -55,7 +64,7 @@ class Database(ABC):
 
     @abstractmethod
     def is_replica(self, cursor: Any) -> bool:
-        """Asks the server."""
+        """Asks the server that gets this statement."""
 
     @abstractmethod
     def select_by_index(self, cursor: Any, table: str, prefix: str) -> bool:
@@ -64,6 +73,17 @@ class Database(ABC):
     def load(self, cursor: Any, table: str, rows: list[tuple[str, str]]) -> None:
         cursor.execute(f"INSERT INTO {table} VALUES {', '.join(['(%s, %s)'] * len(rows))} "
                        f"{self.upsert} {self.new}", [text for row in rows for text in row])
+
+    def transactions_reach_replica(self, cursor: Any) -> bool:
+        """Call it between transactions. A router may send them elsewhere than a lone SELECT."""
+        if not self.is_replica(cursor):
+            return False
+        cursor.execute("BEGIN")
+        is_replica = self.is_replica(cursor)
+        cursor.execute("ROLLBACK")
+        if not is_replica:
+            self.splits_reads = True
+        return is_replica
 
     def can_write_to_replica(self, cursor: Any) -> bool:
         return False
@@ -77,8 +97,8 @@ class Database(ABC):
 class Postgres(Database):
     module, package = "psycopg2", "python3-psycopg2"
     columns = "(k text PRIMARY KEY, v text NOT NULL)"
-    indexed_table = ("CREATE TABLE {table} (k text PRIMARY KEY, v text NOT NULL, sk text); "
-                     "CREATE INDEX ON {table} (sk)")
+    indexed_table = ("CREATE TABLE {table} (k text PRIMARY KEY, v text NOT NULL, sk text) "
+                     "{storage}; CREATE INDEX ON {table} (sk)")
     upsert = "ON CONFLICT (k) DO UPDATE SET v ="
     old, new = "{table}.v", "excluded.v"
     aborts = {"40001", "40P01"}
@@ -103,8 +123,15 @@ class Postgres(Database):
             isolation = "REPEATABLE READ"  # the most that a standby offers
         cursor.execute(f"BEGIN ISOLATION LEVEL {isolation}")
 
-    def set_isolation(self, cursor: Any, isolation: str) -> None:
-        cursor.execute(f"SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL {isolation}")
+    def prefix_for_level(self, cursor: Any, isolation: str) -> str:
+        # One message is one transaction. A pooler keeps no setting from one to the next.
+        return f"SET TRANSACTION ISOLATION LEVEL {isolation}; "
+
+    def storage_of(self, cursor: Any, table: str) -> str:
+        cursor.execute("SELECT quote_ident(amname) FROM pg_class JOIN pg_am ON pg_am.oid = relam "
+                       f"WHERE pg_class.oid = '{table}'::regclass AND amtype = 't'")
+        method = cursor.fetchone()
+        return f"USING {method[0]}" if method else ""
 
     def code_of(self, error: Any) -> Any:
         return error.pgcode
@@ -135,7 +162,7 @@ class MariaDb(Database):
     module, package = "MySQLdb", "python3-mysqldb"
     columns = "(k varbinary(255) PRIMARY KEY, v mediumtext CHARACTER SET utf8mb4 NOT NULL)"
     indexed_table = ("CREATE TABLE IF NOT EXISTS {table} (k varbinary(255) PRIMARY KEY, "
-                     "v mediumtext NOT NULL, sk varbinary(255), INDEX (sk))")
+                     "v mediumtext NOT NULL, sk varbinary(255), INDEX (sk)) {storage}")
     upsert = "ON DUPLICATE KEY UPDATE v ="
     old, new = "v", "VALUES(v)"
     aborts = {1213, 1020}
@@ -161,18 +188,24 @@ class MariaDb(Database):
         try:
             connection.select_db(database)
         except self.driver.Error as error:
-            if self.code_of(error) != self.missing_database or self.is_replica(cursor):
+            if (self.code_of(error) != self.missing_database
+                    or self.transactions_reach_replica(cursor)):
                 raise
             cursor.execute(f"CREATE DATABASE IF NOT EXISTS {database}")
             connection.select_db(database)
         return connection
 
     def begin(self, cursor: Any, isolation: str, on_replica: bool) -> None:
-        self.set_isolation(cursor, isolation)
-        cursor.execute("START TRANSACTION")
+        cursor.execute(self.prefix_for_level(cursor, isolation) + "START TRANSACTION")
 
-    def set_isolation(self, cursor: Any, isolation: str) -> None:
+    def prefix_for_level(self, cursor: Any, isolation: str) -> str:
+        # A message of several statements is no transaction here, and proxies track this setting.
         cursor.execute(f"SET TRANSACTION ISOLATION LEVEL {isolation}")
+        return ""
+
+    def storage_of(self, cursor: Any, table: str) -> str:
+        cursor.execute(f"SHOW CREATE TABLE {table}")
+        return os.fsdecode(cursor.fetchone()[1]).partition("\n)")[2]  # what follows the columns
 
     def code_of(self, error: Any) -> Any:
         code = error.args[0] if error.args else None

@@ -82,9 +82,11 @@ class Transaction:
                     if is_mixed and "mix" in request else Mix())
         self.random = Random(f"{request.get('mix')} {self.steps}")
         self.sent: list[str] = []
+        self.prefix = ""  # of the message of a statement that commits by itself
 
     def execute(self, text: str, *arguments: str) -> int:
         """Returns the number of rows."""
+        text = self.prefix + text
         self.sent.append(text % tuple(f"'{argument}'" for argument in arguments))
         self.cursor.execute(text, arguments)
         return int(self.cursor.rowcount)
