@@ -1,6 +1,7 @@
 #include "harness/run/runner.h"
 
 #include "checkers/history/watch_value.h"
+#include "targets/api/session_end.h"
 
 namespace assay {
 namespace {
@@ -110,6 +111,12 @@ void Runner::dispatch(Worker worker, Op op) {
   Slot& slot = slots_[worker];
   slot.busy = true;
   slot.serial = ++serial_;
+  // A process has one client, because guarantees for a session may hold only for one connection.
+  if (slot.client && !slot.client->usable()) {
+    drop_client(slot);
+    workers_.release(worker, true);
+    workers_.occupy(worker);
+  }
   op.process = workers_.process(worker);
   op.type = OpType::kInvoke;
   const bool client = worker < workers_.clients();
@@ -141,7 +148,6 @@ void Runner::dispatch_client(Worker worker) {
                                     if (*alive) completed(worker, serial, std::move(done));
                                   });
   };
-  if (slot.client && !slot.client->usable()) drop_client(slot);
   if (slot.client) return invoke();
   ports_.open_client(worker, [this, alive = alive_, worker, serial = slot.serial,
                               invoke](Result<std::unique_ptr<Client>> client) {
@@ -177,7 +183,7 @@ void Runner::finish_op(Worker worker, Op op) {
   slot.busy = false;
   slot.deadline = kNever;
   const bool client = worker < workers_.clients();
-  const bool crashed = client && (ports_.ends_session(worker, op) || op.type == OpType::kInfo);
+  const bool crashed = client && (ports_.ends_session(worker, op) || is_end_of_session(op));
   if (client) {
     ++(op.type == OpType::kOk     ? counts_.ok
        : op.type == OpType::kFail ? counts_.fail

@@ -36,10 +36,14 @@ class FakeClient : public Client {
       return;
     }
     loop_.at(loop_.now() + milliseconds(10),
-             [op, type, done = std::move(done)] { done(complete(op, type)); });
+             [op, type, done = std::move(done)] {
+               done(type == OpType::kFail && !failure.empty() ? complete(op, type, {.cls = failure})
+                                                              : complete(op, type));
+             });
   }
   bool usable() const override { return !worn_out; }
   static inline bool worn_out = false;
+  static inline Symbol failure;  // its class
   static inline std::vector<std::function<void(Op)>> lost;
   static inline Op last;
 
@@ -54,6 +58,7 @@ class RunnerTest : public testing::Test {
   RunnerTest() {
     FakeClient::lost.clear();
     FakeClient::worn_out = false;
+    FakeClient::failure = {};
     path_ = testing::TempDir() + "/runner_test." + std::to_string(::getpid()) + ".jsonl";
     EXPECT_TRUE(writer_.open(path_, Value::object({})).ok());
   }
@@ -107,7 +112,18 @@ TEST_F(RunnerTest, AClientThatIsNoLongerUsableIsReplacedBeforeTheNextOperation) 
   const History history = play({.clients = 1}, gen::limit(5, gen::always(read_op("k"))));
   EXPECT_EQ(opened_, 5);
   EXPECT_EQ(alive_, 0);
-  for (size_t i = 0; i < history.size(); ++i) EXPECT_EQ(history[i].process().id, 0);
+  for (size_t i = 0; i < history.size(); ++i) EXPECT_EQ(history[i].process().id, int64_t(i));
+}
+
+TEST_F(RunnerTest, AFailureEndsItsProcessOnlyIfItHasLostTheConnection) {
+  outcome_ = [calls = 0](const Op&) mutable {
+    FakeClient::failure = Symbol(++calls == 2 ? "reset" : "unavailable");
+    return OpType::kFail;
+  };
+  const History history = play({.clients = 1}, gen::limit(4, gen::always(read_op("k"))));
+  EXPECT_EQ(opened_, 2);
+  EXPECT_EQ(counts_.fail, 4);
+  for (size_t i = 0; i < history.size(); ++i) EXPECT_EQ(history[i].process().id, i < 2 ? 0 : 1);
 }
 
 TEST_F(RunnerTest, EveryOperationOfTheGeneratorIsRecordedTwice) {

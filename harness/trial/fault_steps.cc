@@ -3,6 +3,7 @@
 #include "harness/plan/capabilities.h"
 #include "harness/trial/steps.h"
 #include "nemesis/victims.h"
+#include "targets/api/session_end.h"
 
 namespace assay::trial {
 namespace {
@@ -77,10 +78,10 @@ void Steps::connection_refused() {
     const std::string step = name + ": " + std::string(op.f.text());
     client_ = client_to(node());
     if (!client_) return;
-    // Its connection may be an old one, which breaks first: the outcome of that is unknown.
+    // Its connection may be an old one, which breaks first: that ends its session.
     Asked waiting;
     Op done;
-    for (int attempt = 0; attempt < 3 && done.type != OpType::kFail; ++attempt) {
+    for (int attempt = 0; attempt < 3 && (done.type != OpType::kFail || is_end_of_session(done)); ++attempt) {
       if (!client_) client_ = client_to(node());
       if (!client_) return;
       waiting = begin(*client_, op);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "targets/api/session_end.h"
+
 namespace assay::exec {
 
 // What a worker holds: comes back when it is dropped.
@@ -18,8 +20,7 @@ class ClientPool::Lent : public Client {
   void invoke(const Op& op, std::function<void(Op)> done) override {
     *busy_ = true;
     client_->invoke(op, [busy = busy_, done = std::move(done)](Op completed) {
-      // After an unknown outcome a late reply may yet come on its connection to the store.
-      *busy = completed.type == OpType::kInfo;
+      *busy = is_end_of_session(completed);
       done(std::move(completed));
     });
   }

@@ -26,7 +26,7 @@ class ClientProgram::Session : public Client {
   }
 
   bool usable() const override {
-    return owner_->runs() || (owner_->options_.reports_lost_session && !reported_loss_);
+    return owner_->runs() || (owner_->options_.concurrent && !reported_loss_);
   }
 
  private:

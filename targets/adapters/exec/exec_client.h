@@ -16,10 +16,8 @@ struct ExecClientOptions {
   ProgramSpec program;
   RequestTo to;
   std::shared_ptr<const ErrorTable> errors;  // set
-  bool concurrent = false;                   // it serves any number of sessions, not just one
-  // A session that ends between two operations makes the next one info instead of becoming
-  // unusable, so that its process in the history ends with it.
-  bool reports_lost_session = false;
+  // It serves any number of sessions, not just one. If it ends, the next operation of each is info.
+  bool concurrent = false;
   bool is_held = false;  // so a response that names no node is from that of its session
   // A concurrent program that takes longer to acknowledge the end of a session is killed, unless it
   // is waiting for a processor.

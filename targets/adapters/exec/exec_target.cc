@@ -310,8 +310,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
   ProgramConnectorOptions program_options() const {
     return {.errors = std::shared_ptr<const ErrorTable>(d_, &d_->errors),
             .first_request = first_request(*d_),
-            .concurrent = d_->concurrent,
-            .sequential_reads = claims().read == ReadLevel::kSequential};
+            .concurrent = d_->concurrent};
   }
 
   Result<std::unique_ptr<Connector>> own_program_connector() const {

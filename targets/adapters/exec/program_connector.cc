@@ -160,7 +160,6 @@ class ProgramConnector : public Connector, ClientPrograms {
             .to = request_to(node),
             .errors = options_.errors,
             .concurrent = options_.concurrent,
-            .reports_lost_session = options_.concurrent || options_.sequential_reads,
             .is_held = options_.is_held};
   }
 

@@ -17,7 +17,6 @@ struct ProgramConnectorOptions {
   std::shared_ptr<const ErrorTable> errors;
   Op first_request = {.f = f::read, .key = Symbol("assay-trial")};  // of each session
   bool concurrent = false;
-  bool sequential_reads = false;
   std::vector<std::string> files;  // Connector::files
 };
 

@@ -33,7 +33,7 @@ class SharedProgramTest : public testing::Test {
 
   std::shared_ptr<SharedProgram> program_of(std::vector<std::string> argv) {
     ExecClientOptions options{
-        .errors = std::make_shared<ErrorTable>(), .concurrent = true, .reports_lost_session = true};
+        .errors = std::make_shared<ErrorTable>(), .concurrent = true};
     options.program.child.argv = std::move(argv);
     return std::make_shared<SharedProgram>(loop_, [options] { return options; });
   }
