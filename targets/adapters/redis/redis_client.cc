@@ -17,10 +17,22 @@ using Kind = RedisReply::Kind;
 constexpr const char* kReadScript = R"(#!lua
 return redis.call('GET', KEYS[1]))";
 
-// No JSON text is empty: the empty one stands for absence.
+// WAIT covers only what its connection has sent to the replicas, and a command that changes nothing
+// sends nothing. So these scripts change the key even if it is as wanted already.
+constexpr const char* kReplicatedDeleteScript = R"(#!lua
+redis.call('SET', KEYS[1], '')
+return redis.call('DEL', KEYS[1]))";
+
+constexpr const char* kReplicatedAddScript = R"(#!lua
+redis.call('SREM', KEYS[1], ARGV[1])
+return redis.call('SADD', KEYS[1], ARGV[1]))";
+
+// No JSON text is empty: the empty one stands for absence. An absent key is set before it is
+// deleted, for WAIT.
 constexpr const char* kCasScript = R"(#!lua
 if (redis.call('GET', KEYS[1]) or '') ~= ARGV[1] then return 0 end
-if ARGV[2] == '' then redis.call('DEL', KEYS[1]) else redis.call('SET', KEYS[1], ARGV[2]) end
+if ARGV[1] == '' or ARGV[2] ~= '' then redis.call('SET', KEYS[1], ARGV[2]) end
+if ARGV[2] == '' then redis.call('DEL', KEYS[1]) end
 return 1)";
 
 constexpr const char* kTransferScript = R"(#!lua
@@ -119,6 +131,9 @@ class RedisClient : public Client {
     }
     send(op, home_, 0, std::move(done));
   }
+  bool usable() const override {
+    return std::ranges::none_of(connections_, [](const auto& to) { return to.second.has_broken(); });
+  }
 
  private:
   using Done = std::function<void(Op)>;
@@ -150,6 +165,8 @@ class RedisClient : public Client {
 
   // On the connection of the change: Redis waits for what was written on this one.
   void wait(const Op& op, int node, const Done& done) {
+    if (!connections_.at(node).is_open())
+      return done(served_by(node, unknown(op, "reset", "the connection ended before WAIT")));
     connections_.at(node).send({"WAIT", std::to_string(options_.wait), std::to_string(options_.wait_ms)},
                                [=, this](const RedisReply& reply) {
                                  done(served_by(node, redis_wait_completion_of(op, options_, reply)));
@@ -187,6 +204,7 @@ RedisCommand redis_command_of(const Op& op, const RedisClientOptions& options) {
   }
   if (const char* script = stock_read_script(op.f))
     return {"EVAL", std::string(options.any_node_reads ? "#!lua flags=no-writes\n" : "#!lua\n") + script, "1", key};
+  if (op.f == f::add && options.wait > 0) return {"EVAL", kReplicatedAddScript, "1", key, stored(op.value)};
   if (op.f == f::add) return {"SADD", key, stored(op.value)};
   if (op.f == f::increment) return {"INCRBY", key, stored(op.value)};
   if (op.f == f::generate) return {"INCR", key};
@@ -198,10 +216,10 @@ RedisCommand redis_command_of(const Op& op, const RedisClientOptions& options) {
   if (op.f == f::transfer)
     return {"EVAL", kTransferScript, "1", key, std::string(op.value.text_or("from", "")),
             std::string(op.value.text_or("to", "")), stored(op.value["amount"])};
-  if (op.f == f::delete_) return {"DEL", key};
-  ASSAY_CHECK(op.f == f::write, "operation %s", std::string(op.f.text()).c_str());
-  if (op.value.is_null()) return {"DEL", key};
-  return {"SET", key, stored(op.value)};
+  ASSAY_CHECK(op.f == f::write || op.f == f::delete_, "operation %s", std::string(op.f.text()).c_str());
+  if (op.f == f::write && !op.value.is_null()) return {"SET", key, stored(op.value)};
+  if (options.wait > 0) return {"EVAL", kReplicatedDeleteScript, "1", key};
+  return {"DEL", key};
 }
 
 Result<std::optional<RedisRedirect>> redis_redirect_of(const RedisReply& reply, const NodeInfo& from,

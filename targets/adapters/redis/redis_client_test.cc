@@ -93,6 +93,15 @@ TEST(RedisCommand, AReadIsRefusedByReplicasUnlessAnyNodeMayAnswer) {
   EXPECT_THAT(redis_command_of(read(), {.any_node_reads = true}), ElementsAre("GET", "k1"));
 }
 
+TEST(RedisCommand, AChangeThatIsWaitedForReachesTheReplicasEvenIfTheKeyIsAsWanted) {
+  using testing::ContainsRegex;
+  for (const Op& op : {del(), write(Value())})
+    EXPECT_THAT(redis_command_of(op, {.wait = 1}), ElementsAre("EVAL", ContainsRegex("'SET'.*'DEL'"), "1", "k1"));
+  EXPECT_THAT(redis_command_of(op_of(f::add, 7), {.wait = 1}),
+              ElementsAre("EVAL", ContainsRegex("'SREM'.*'SADD'"), "1", "k1", "7"));
+  EXPECT_THAT(redis_command_of(cas(Value(), Value()), {.wait = 1})[1], ContainsRegex("'SET'.*'DEL'"));
+}
+
 TEST(RedisCommand, AGuardIsRefused) {
   for (Op op : {write(1), cas(1, 2), del()}) {
     EXPECT_FALSE(redis_refusal_of(op));
@@ -325,6 +334,20 @@ TEST_F(RedisClientTest, AnIdleConnectionThatWasClosedCostsNothing) {
   server_->close_all();
   loop_.run_for(std::chrono::milliseconds(20));
   EXPECT_EQ(run(write(2)), "ok");
+}
+
+TEST_F(RedisClientTest, ItsSessionEndsWithAnIdleConnection) {
+  serve({"+OK\r\n"});
+  EXPECT_EQ(run(write(1)), "ok");
+  EXPECT_TRUE(client_->usable());
+  server_->close_all();
+  EXPECT_TRUE(loop_.run_until([&] { return !client_->usable(); }));
+}
+
+TEST_F(RedisClientTest, AChangeIsNotWaitedForOnAnotherConnection) {
+  serve({"+OK\r\n:1\r\n", ":2\r\n"}, {.wait = 2});  // an answer too many ends the first one
+  EXPECT_EQ(run(write(1)), "info reset");
+  EXPECT_EQ(server_->connections(), 1);
 }
 
 TEST_F(RedisClientTest, AServerThatIsNotThereHasCertainlyDoneNothing) {

@@ -120,7 +120,12 @@ struct RedisConnection::State : RequestSocket<State, RedisReply> {
   void dropped() {
     parser.reset();
     tls.reset();
+    has_broken = has_answered;
   }
+
+  bool is_open() const { return open; }
+
+  bool has_answered = false, has_broken = false;
 
  private:
   void log_in() {
@@ -179,6 +184,7 @@ struct RedisConnection::State : RequestSocket<State, RedisReply> {
       greetings.erase(greetings.begin());
       return greet();
     }
+    has_answered = true;
     if (parser->has_unread() || writing) drop();
     std::exchange(done, nullptr)(std::move(reply));
   }
@@ -204,6 +210,10 @@ RedisConnection::~RedisConnection() { state_->abandon(); }
 void RedisConnection::send(const RedisCommand& command, std::function<void(RedisReply)> done) {
   state_->send(command, std::move(done));
 }
+
+bool RedisConnection::is_open() const { return state_->is_open(); }
+
+bool RedisConnection::has_broken() const { return state_->has_broken; }
 
 namespace {
 

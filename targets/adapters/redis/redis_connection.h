@@ -54,6 +54,9 @@ class RedisConnection {
 
   // Calls done once, on the context and never inside this call. May be called from done.
   void send(const RedisCommand& command, std::function<void(RedisReply)> done);
+  bool is_open() const;  // false: the next command gets a new connection
+  // Whether a connection has ended on which the server had answered a command.
+  bool has_broken() const;
 
  private:
   struct State;
