@@ -109,7 +109,7 @@ class SlurmExecutorTest : public ::testing::Test {
 
   const TempFolder temp_;
   const std::string folder_ = temp_.path() + "/it's \"%j\" $HOME";
-  const std::string preempted_ = "kill -TERM $PPID; ";
+  const std::string preempted_ = "trap '' TERM; kill -TERM $PPID; ";
   const SlurmSite site_{folder_ + "/assay",
                         {"--partition=test"},
                         [this](const std::vector<std::string>& argv) { return call(argv); },

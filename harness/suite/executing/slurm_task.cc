@@ -11,15 +11,20 @@
 namespace assay {
 namespace {
 
-// Slurm signals every process of a task, so the trap need not forward anything.
-constexpr const char* kSlurmTaskBody = R"sh(signalled=0
-trap signalled=1 TERM INT
-started=$(date +%s%3N)
-"$@" >"$task.out" 2>"$task.err"
-code=$?
+// Slurm may signal only this shell, so the trap forwards the signal; a run that gets it twice takes
+// that for one. A trap also ends `wait` early. Not every `date` heeds a width for %N.
+constexpr const char* kSlurmTaskBody = R"sh(signalled=0 run=
+forward() { [ -z "$run" ] || kill -TERM "$run" 2>/dev/null; }
+trap 'signalled=1 trapped=1; forward' TERM INT
+started=$(date +%s%N)
+"$@" >"$task.out" 2>"$task.err" &
+run=$!
+[ $signalled = 0 ] || forward
+while trapped=0; wait "$run"; code=$?; [ $trapped = 1 ]; do :; done
+run=
 set -e
 printf '%s\n' "$(tail -n 1 "$task.err")" \
-  "$code $signalled $(($(date +%s%3N) - started))" | cat - "$task.out" >"$task.tmp"
+  "$code $signalled $((($(date +%s%N) - started) / 1000000))" | cat - "$task.out" >"$task.tmp"
 mv "$task.tmp" "$task.result"
 rm -f "$task.out"
 [ $code != 0 ] || rm -f "$task.err"
