@@ -269,6 +269,16 @@ TEST_P(OpenSshConfig, Agrees) {
 INSTANTIATE_TEST_SUITE_P(Cases, OpenSshConfig, testing::ValuesIn(kConfigCases),
                          testing::PrintToStringParamName());
 
+// No release of libssh2 has UMAC.
+TEST_F(OpenSsh, AnAlgorithmThatLibssh2LacksIsNotBlamedOnTheHostKey) {
+  prepare("server 'Ciphers aes128-ctr' 'MACs umac-128@openssh.com'", "n1");
+  const Login shell = await<std::shared_ptr<RemoteShell>>(
+      [&](const auto& done) { open_shell(loop_.context(), loop_, host_, done); });
+  ASSERT_TRUE(shell.ok()) << shell.error().message;
+  EXPECT_THAT((*shell)->fallback_reason, HasSubstr("expected a key exchange, cipher, MAC"));
+  EXPECT_THAT((*shell)->fallback_reason, testing::Not(HasSubstr("ed25519")));
+}
+
 TEST_P(OpenSshLaxConfig, DoesNotWeakenHostChecking) {
   expect_of_assay(GetParam().expected);
   EXPECT_THAT(ssh(""), HasSubstr("uid=0"));

@@ -221,7 +221,9 @@ class Session : public std::enable_shared_from_this<Session> {
   std::string handshake_error() const {
     if (cannot_log_in_)
       return "no algorithm in common with the sshd of " + where() + " (" + last_error() +
-             "): expected a known host key of type ed25519 or ecdsa";
+             "): expected " +
+             (only_rsa_ ? "a known host key of type ed25519 or ecdsa"
+                        : "a key exchange, cipher, MAC and type of known host key that libssh2 " LIBSSH2_VERSION " supports");
     if (is_turned_away_)
       return where() + " closes connections immediately: check that sshd serves this port, and "
                        "its MaxStartups";
