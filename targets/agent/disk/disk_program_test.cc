@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <linux/fs.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/file.h>
@@ -360,19 +361,22 @@ TEST_F(DiskProgram, ANewFileWithinOnePageIsEmptyZeroedOrWhole) {
 }
 
 TEST_F(DiskProgram, AnySyncFlushesADirectOverwriteButNoCachedOne) {
-  const std::string files = "create a old;create b old;fsync a;fsync b;fsync-dir .;";
+  const std::string rest(509, 'x');  // of a sector
+  const std::string files = "create a old" + rest + ";create b old;fsync a;fsync b;fsync-dir .;";
   const std::string other = ";rewrite b log;fdatasync b";
-  EXPECT_THAT(states_after(files + "write-direct a new" + other),
+  EXPECT_THAT(states_after(files + "write-direct a new" + rest + other),
               testing::Each(testing::HasSubstr("a=new")));
-  for (const std::string& unsafe : {std::string("write-direct a new"), "rewrite a new" + other})
+  for (const std::string& unsafe : {"write-direct a new" + rest, "rewrite a new" + other})
     EXPECT_THAT(states_after(files + unsafe), testing::Contains(testing::HasSubstr("a=old")));
 }
 
 TEST_F(DiskProgram, GrowthAndWhatIsOnTheDeviceAreDurableWithALaterRename) {
-  const std::pair<std::string, const char*> habits[] = {{"create t;truncate t 3", "a=000"},
-                                                        {"create t;allocate t 3", "a=000"},
-                                                        {"create t one;read-direct t", "a=one"},
-                                                        {"create t;write-direct t one", "a=one"}};
+  const std::string sector(512, 'x');
+  const std::pair<std::string, std::string> habits[] = {
+      {"create t;truncate t 3", "a=000"},
+      {"create t;allocate t 3", "a=000"},
+      {"create t one;read-direct t", "a=one"},
+      {"create t;write-direct t " + sector, "a=" + sector}};
   for (const auto& [habit, state] : habits)
     EXPECT_THAT(states_after(habit + ";rename t a;fsync-dir ."), testing::ElementsAre(state))
         << habit;
@@ -664,6 +668,36 @@ TEST_F(DiskProgram, WhatIsWrittenThroughAMappingIsDurableOnceItWasSynced) {
   EXPECT_EQ(content(), "a=ONe");
   ask("lose");
   EXPECT_EQ(content(), "a=One");
+}
+
+TEST_F(DiskProgram, ALossOfMappedDataHasNoAge) {
+  const auto change_through_mapping = [&] {
+    const Fd file(::open(path("a").c_str(), O_RDWR));
+    void* mapped = ::mmap(nullptr, 3, PROT_READ | PROT_WRITE, MAP_SHARED, file.get(), 0);
+    ASSERT_NE(mapped, MAP_FAILED) << strerror(errno);
+    ++*static_cast<char*>(mapped);
+    ::munmap(mapped, 3);
+  };
+  play("create a one;fsync a");
+  change_through_mapping();
+  EXPECT_THAT(ask("lose"), testing::HasSubstr(" age=0: a lost "));
+  change_through_mapping();
+  play("fsync a;append a two");
+  EXPECT_THAT(ask("lose"), testing::ContainsRegex(" age=[1-9][0-9]*: a lost "));
+}
+
+TEST_F(DiskProgram, AnswersMisalignedDirectWritesAndAQuestionForFlagsAsExt4) {
+  const Fd file(::open(path("a").c_str(), O_RDWR | O_CREAT | O_DIRECT, 0644));
+  alignas(4096) const char page[4096] = {};
+  for (const auto& [at, size] : {std::pair(3, 512), std::pair(0, 100)}) {
+    EXPECT_EQ(::pwrite(file.get(), page, size, at), -1);
+    EXPECT_EQ(errno, EINVAL);
+  }
+  EXPECT_EQ(content(), "a=");
+  EXPECT_EQ(::pwrite(file.get(), page, 512, 512), 512);
+  int64_t flags = 0;
+  EXPECT_EQ(::ioctl(file.get(), FS_IOC_GETFLAGS, &flags), 0) << strerror(errno);
+  EXPECT_EQ(flags, FS_EXTENT_FL);
 }
 
 TEST_F(DiskProgram, ItsEndLeavesTheFolderAsItWasSeenAndNothingMounted) {

@@ -189,6 +189,7 @@ int FaultyDisk::write(int fd, off_t at, std::span<const char> bytes, WriteKind k
     }
     if (!quota.will_write(fd, at, at + std::ssize(bytes))) return -ENOSPC;
     unsynced.will_write(fd, at, bytes.size(), kind.path);
+    if (kind.write_back) unsynced.took_mapped_page(fd);
     if (damage) damage->will_write(fd, at, bytes.size());
     return or_errno(::pwrite(fd, bytes.data(), bytes.size(), at));
   };

@@ -4,6 +4,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <fuse_lowlevel.h>
+#include <linux/fs.h>
 #include <linux/fuse.h>
 #include <sys/mount.h>
 #include <sys/statvfs.h>
@@ -248,6 +249,9 @@ void on_write(fuse_req_t request, fuse_ino_t /*node*/, const char* bytes, size_t
       .synchronous = (file->flags & O_DSYNC) != 0,
       .write_back = file->writepage != 0,
       .path = (file->flags & O_DIRECT) != 0 ? WritePath::kDirect : WritePath::kCached};
+  // As on ext4. The alignment of the caller's buffer cannot be seen here.
+  if (kind.path == WritePath::kDirect && (at % kDiskSector != 0 || size % kDiskSector != 0))
+    return reply(request, -EINVAL);
   const int written = disk_in(request).write(handle_of(file), at, {bytes, size}, kind);
   if (written < 0) return reply(request, written);
   // No fsync follows an asynchronous direct write, so the next one may be the store's own.
@@ -323,6 +327,11 @@ void on_fsyncdir(fuse_req_t request, fuse_ino_t /*node*/, int /*data_only*/, fus
 void on_ioctl(fuse_req_t request, fuse_ino_t /*node*/, unsigned command, void* /*argument*/,
               fuse_file_info* file, unsigned /*flags*/, const void* in, size_t in_size,
               size_t /*out_size*/) {
+  if (command == FS_IOC_GETFLAGS) {
+    constexpr unsigned kFlagsOnExt4 = FS_EXTENT_FL;
+    fuse_reply_ioctl(request, 0, &kFlagsOnExt4, sizeof kFlagsOnExt4);
+    return;
+  }
   int status = 0;
   FileRange range{};
   if (in_size == sizeof range) std::memcpy(&range, in, sizeof range);

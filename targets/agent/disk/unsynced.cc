@@ -383,7 +383,7 @@ LostAtPowerOff Unsynced::lose(std::optional<uint64_t> seed, const std::vector<Ha
   const JournalPosition first = first_lost();
   for (auto& [inode, file] : files_) {
     const std::string name = label_of(file.fd());
-    const int64_t age = file.has_failed_blocks() ? kUnknownAge : file.age();
+    const int64_t age = file.is_age_known() ? file.age() : kUnknownAge;
     const FileLoss loss =
         file.lose(seed && !spares(spared, name, FileHarm::kTorn) ? &rng : nullptr, first,
                   spares(spared, name, FileHarm::kZeros) ? Zeros::kAvoided : Zeros::kPossible);

@@ -35,7 +35,7 @@ struct LostAtPowerOff {
   uint64_t entries = 0;  // that were undone
   bool moved_directory = false;  // one of them
   uint64_t posix_only = 0;  // undone entries and steps of files that a journal would have kept
-  int64_t age = 0;  // in seconds, above that of each lost change; 0: a failed sync has dropped some
+  int64_t age = 0;  // in seconds, above that of each lost change; 0: unknown
   std::vector<std::string> changes;  // for people: "wal/1 lost 512 bytes", "creation of tmp undone"
 };
 
@@ -55,6 +55,7 @@ class Unsynced {
   // Before the change is made; the descriptor is of the file in the folder.
   void will_write(int fd, off_t at, size_t size, WritePath path);
   void will_resize(int fd, off_t size);
+  void took_mapped_page(int fd) { file_of(fd).took_mapped_page(); }  // after will_write
   void synced(int fd, SyncScope scope);
   void range_synced(int fd, off_t from, off_t to);  // by a write with O_DSYNC
   void metadata_synced(int fd);                     // in addition, by one with O_SYNC

@@ -164,6 +164,7 @@ void UnsyncedFile::synced() {
   for (auto& [at, block] : blocks_) block.versions.erase(block.versions.begin(), block.on_device());
   epochs_ = {Epoch{.sizes = {{size, 0}}}};
   age_ = 0;
+  has_mapped_pages_ = false;
 }
 
 void UnsyncedFile::range_synced(off_t from, off_t to) {

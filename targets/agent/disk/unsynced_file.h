@@ -87,6 +87,9 @@ class UnsyncedFile {
   size_t blocks() const { return blocks_.size(); }
   int grow_older() { return ++age_; }  // returns the number of such calls since the last sync
   int age() const { return age_; }
+  // A mapped page arrives only when the kernel writes it back, so its data may be far older.
+  void took_mapped_page() { has_mapped_pages_ = true; }
+  bool is_age_known() const { return !has_mapped_pages_ && !has_failed_blocks(); }
   std::vector<JournalPosition> steps() const;  // that are not committed
   bool has_truncation() const;                 // among them
   // `lost` is the first position of the journal that does not survive.
@@ -132,6 +135,7 @@ class UnsyncedFile {
   std::map<off_t, Block> blocks_;
   JournalPosition flushed_ = 0;
   int age_ = 0;
+  bool has_mapped_pages_ = false;
 };
 
 }  // namespace assay::agent
