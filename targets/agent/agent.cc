@@ -16,6 +16,7 @@
 
 #include "targets/agent/process/control_group.h"
 #include "targets/agent/disk/free_space.h"
+#include "targets/agent/files.h"
 #include "targets/agent/held_name.h"
 #include "targets/agent/leftovers.h"
 #include "targets/agent/net/own_net.h"
@@ -74,6 +75,7 @@ Agent::Agent(AgentOptions options)
                        .before_exit_event =
                            [this] {
                              check_free_space(kFreeBytesMin);
+                             check_memory();
                              tracer_.read();
                              tails_->pump();
                            },
@@ -227,7 +229,8 @@ void Agent::say_hello() {
   last_input_ = loop_.now();
   loop_.watch(STDIN_FILENO, POLLIN, [this] { read_input(); });
   loop_.watch(signals_, POLLIN, [this] { read_signals(); });
-  watch_free_space();
+  check_memory();
+  watch_resources();
   check_lifeline();
 }
 
@@ -269,11 +272,12 @@ void Agent::reap() {
   loop_.recheck();
 }
 
-void Agent::watch_free_space() {
+void Agent::watch_resources() {
   loop_.after(milliseconds(250), [this] {
     check_free_space(kFreeBytesMin);
+    check_memory();
     shared_memory_.observe();
-    watch_free_space();
+    watch_resources();
   });
 }
 
@@ -284,6 +288,14 @@ void Agent::check_free_space(uint64_t free_bytes_min) {
   if (ended_ || statvfs(folder.c_str(), &disk) != 0) return;
   if (const std::string shortage = space_shortage(disk, free_bytes_min); !shortage.empty())
     emit({{"event", "no-space"}, {"why", folder + ": No space left on device (" + shortage + ")"}});
+}
+
+void Agent::check_memory() {
+  // In a container, a run's faults move every process into another group.
+  if (const std::string groups = text_in("/proc/self/cgroup"); std::exchange(own_groups_, groups) != groups)
+    memory_.watch(find_memory_groups(options_.run, options_.node));
+  if (const std::string group = memory_.group_with_new_kill(); !group.empty() && !ended_)
+    emit({{"event", "no-memory"}, {"why", "the kernel killed a process in " + group}});
 }
 
 void Agent::check_lifeline() {

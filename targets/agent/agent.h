@@ -18,6 +18,7 @@
 #include "targets/agent/process/commands.h"
 #include "targets/agent/process/daemons.h"
 #include "targets/agent/process/image_roots.h"
+#include "targets/agent/process/memory_watch.h"
 #include "targets/agent/process/shared_memory.h"
 #include "targets/agent/net/delays.h"
 #include "targets/agent/net/disconnects.h"
@@ -64,8 +65,9 @@ class Agent {
   void read_signals();
   void reap();
   void check_lifeline();
-  void watch_free_space();
+  void watch_resources();
   void check_free_space(uint64_t free_bytes_min);
+  void check_memory();
 
   void on_line(std::string_view line);
   void on_hello(Request hello);
@@ -131,6 +133,8 @@ class Agent {
   Disconnects disconnects_;
   ImageRoots images_;
   SharedMemory shared_memory_;
+  MemoryWatch memory_;
+  std::string own_groups_;  // as /proc last listed them
   Commands commands_;
   TracerLink tracer_;
   Daemons daemons_;

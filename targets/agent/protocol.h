@@ -86,6 +86,7 @@
 //   {"event":"fault-lost","kind":…,"why":…}       a fault of the node did not hold
 //   {"event":"stall","function":…,"offset":…,"ns":…,"rare":…}   a ThreadStall begins
 //   {"event":"no-space","why":…}                  the real disk is full; repeated while it is
+//   {"event":"no-memory","why":…}                 the kernel killed a process, but not for a fault
 //   {"event":"unpaused","daemon":…,"why":…}       a pause did not hold
 //   {"event":"log","tail":…,"seq":…,"line":…[,"cut":true]}   seq counts from 1 in each tail
 //       At its end, an empty line may have "missing": [neighbor …], or "unread": true

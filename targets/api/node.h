@@ -193,6 +193,8 @@ struct NodeEvents {
   std::function<void(const std::string& why)> on_undelayed = [](const std::string&) {};
   // The real file system of the node's folder is full. Precedes an exit that this may have caused.
   std::function<void(const std::string& why)> on_no_space = [](const std::string&) {};
+  // The kernel has killed a process for lack of memory, and not for a fault. Precedes its exit.
+  std::function<void(const std::string& why)> on_no_memory = [](const std::string&) {};
   // A fault of the node did not hold.
   std::function<void(const std::string& kind, const std::string& why)> on_fault_lost =
       [](const std::string&, const std::string&) {};

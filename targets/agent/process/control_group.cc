@@ -111,6 +111,22 @@ std::map<std::string, bool> groups_of(const std::string& run, const std::string&
 
 }  // namespace
 
+MemoryGroups find_memory_groups(const std::string& run, const std::string& node) {
+  MemoryGroups groups;
+  for (const Hierarchy& hierarchy : hierarchies()) {
+    if (!provides(hierarchy, "memory")) continue;
+    // In version 2, a group without the controller counts as its parent.
+    std::string& folder = groups.enclosing = hierarchy.ours;
+    const std::string limit = "/" + control_file("memory", hierarchy.v2);
+    while (folder != hierarchy.mount && ::access((folder + limit).c_str(), F_OK) != 0)
+      folder.erase(folder.rfind('/'));
+    for (const std::string& parent : parents(hierarchy))
+      groups.of_faults.push_back(parent + "/" + group_name(run, node));
+    break;
+  }
+  return groups;
+}
+
 Result<ControlGroup> ControlGroup::open(const std::string& controller, const std::string& run,
                                         const std::string& node) {
   std::string why = "no hierarchy of control groups with \"" + controller + "\" is mounted";
@@ -180,9 +196,8 @@ std::string ControlGroup::read(const std::string& file) const {
   return text;
 }
 
-std::optional<int64_t> ControlGroup::number(const std::string& file,
-                                            const std::string& name) const {
-  std::istringstream lines(read(file));
+std::optional<int64_t> number_in_file(const std::string& path, const std::string& name) {
+  std::istringstream lines(text_in(path));
   std::string key;
   for (int64_t value; lines >> key >> value;)
     if (key == name) return value;

@@ -16,6 +16,16 @@ namespace assay::agent {
 
 class ControllerLease;
 
+// The folders of the memory groups in which a node's processes can be.
+struct MemoryGroups {
+  std::string enclosing;               // the caller's, such as a job's or a container's; or empty
+  std::vector<std::string> of_faults;  // which need not exist
+};
+MemoryGroups find_memory_groups(const std::string& run, const std::string& node);
+
+// The number behind a name in a file of "name number" lines; absent where there is none.
+std::optional<int64_t> number_in_file(const std::string& path, const std::string& name);
+
 class ControlGroup {
  public:
   // Makes it, or finds the one that is there. controller: "freezer", "cpu" or "memory". An error
@@ -35,8 +45,9 @@ class ControlGroup {
 
   Result<void> write(const std::string& file, const std::string& text) const;
   std::string read(const std::string& file) const;  // without the last newline; empty: none
-  // The number behind a name in a file of "name number" lines; absent where there is none.
-  std::optional<int64_t> number(const std::string& file, const std::string& name) const;
+  std::optional<int64_t> number(const std::string& file, const std::string& name) const {
+    return number_in_file(folder_ + "/" + file, name);
+  }
 
   // Moves processes into it, and asks again for what was forked meanwhile until all are there.
   Result<void> take(const std::function<std::vector<pid_t>()>& processes) const;

@@ -63,6 +63,15 @@ void ClusterState::listen(int node) {
       state->options.hooks.lost(
           environment_error("a delay at " + state->name(node) + " did not stay in effect: " + why));
   };
+  events.on_no_memory = [weak, node](const std::string& why) {
+    const auto state = weak.lock();
+    if (!state || state->closing) return;
+    // A custom fault that may end the store may use up the memory on purpose.
+    for (const Member& member : state->members)
+      if (!member.allow_exit.empty()) return;
+    state->options.hooks.lost(environment_error("out of memory on " + state->name(node) + ": " + why +
+                                                "; give the job, container or machine more memory"));
+  };
   members[node].hand->set_events(std::move(events));
 }
 

@@ -183,6 +183,8 @@ void AgentLink::on_event(const Json& event) {
     }
     if (kind == "no-space")
       tell = [on_no_space = events_.on_no_space, why = text_of(event, "why")] { on_no_space(why); };
+    if (kind == "no-memory")
+      tell = [on_no_memory = events_.on_no_memory, why = text_of(event, "why")] { on_no_memory(why); };
     if (kind == "fault-lost") {
       tell = [on_fault_lost = events_.on_fault_lost, lost = event.at("kind").get<std::string>(),
               why = event.at("why").get<std::string>()] { on_fault_lost(lost, why); };
