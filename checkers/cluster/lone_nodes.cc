@@ -1,6 +1,7 @@
 #include "checkers/cluster/lone_nodes.h"
 
 #include <algorithm>
+#include <set>
 
 #include "checkers/base/formatting.h"
 #include "checkers/claims/claimed.h"
@@ -11,10 +12,23 @@
 namespace assay {
 namespace {
 
-// A custom fault that declares no effect may do anything to any node.
-bool may_stop(const FaultInterval& fault, Symbol node) {
-  return !fault.of_links() && (!fault.completed || fault.effect == FaultEffect::kOther ||
-                               std::ranges::count(fault.victims, node) > 0);
+struct NodeService {
+  std::string name;
+  ServiceGaps::Filter includes;
+};
+
+// Each kind counts on its own, or a node that still deletes could refuse to write.
+std::vector<NodeService> services_of(Symbol node, const std::vector<ClientRequest>& requests) {
+  std::vector<NodeService> services{{"write", [](const ClientRequest& one) { return one.writes; }},
+                                    {"read", [](const ClientRequest& one) { return !one.writes; }}};
+  std::set<std::string_view> kinds;
+  for (const ClientRequest& one : requests)
+    if (one.node == node && one.outcome != RequestOutcome::kServed) kinds.insert(one.kind.text());
+  for (const std::string_view name : kinds)
+    services.push_back({std::string(name), [kind = Symbol(name)](const ClientRequest& one) {
+                          return one.kind == kind;
+                        }});
+  return services;
 }
 
 std::vector<OwedSpan> healthy_spans(const ClusterTimeline& timeline, Symbol node) {
@@ -45,9 +59,9 @@ void check_lone_nodes(const History& history, const ClusterTimeline& timeline,
   const Nanos allowed = gap_max_of(header);
   for (const int index : topology.client_nodes()) {
     const Symbol node = topology.nodes()[index];
-    for (const bool writes : {true, false}) {
+    for (const NodeService& owed : services_of(node, requests)) {
       const ServiceGaps service(history, topology, requests, [&](const ClientRequest& request) {
-        return request.node == node && request.writes == writes;
+        return request.node == node && owed.includes(request);
       });
       const std::vector<Outage> outages = service.outages(healthy_spans(timeline, node), allowed);
       if (outages.empty() || outages.front().gap.length() <= allowed) continue;
@@ -55,7 +69,7 @@ void check_lone_nodes(const History& history, const ClusterTimeline& timeline,
       const std::string text = fmt::format(
           "{} served no {} from {} to {}, although it ran and claims to be always available "
           "(allowed: {})",
-          node.text(), writes ? "write" : "read", format_point(gap.begin), format_point(gap.end),
+          node.text(), owed.name, format_point(gap.begin), format_point(gap.end),
           format_duration(allowed));
       const Headroom headroom = headroom_in(header, requests, gap.begin, gap.end, node, -1);
       return report_shortfall(

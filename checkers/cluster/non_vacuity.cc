@@ -11,7 +11,8 @@
 //                          a custom fault that declares no effect, its own command is enough)
 //   ok_under_fault     20  ok operations on the nodes of a connected live majority during one fault
 //                          of the kind, where such a majority stood during any of them; not asked
-//                          of a fault of the store's own
+//                          of a fault of the store's own. Nor may all such faults on the leader,
+//                          or on others, end in a long outage that was excused (fault_showing.h)
 //   ok_after_heal      20  ok operations within 5 s after the heal of one fault of the kind, where
 //                          such a majority stood throughout those 5 s after any of them
 //   final_ok            1  ok operations of the final phase, where there is one; and ok changes
@@ -21,6 +22,7 @@
 #include <set>
 
 #include "checkers/cluster/exercised.h"
+#include "checkers/cluster/fault_showing.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/claims/goals.h"
 #include "checkers/cluster/no_change.h"
@@ -162,9 +164,35 @@ class Audit {
       LeaderCoverage coverage(header_, tally.effect);
       for (const FaultInterval& fault : faults_)
         if (fault.kind == tally.kind && fault.installed && fault.bit)
-          coverage.add(fault, timeline_.view.leaders_at(fault.asked));
+          coverage.add(fault, timeline_.view.leaders_at(fault.asked),
+                       takeover_in(showings_.of(fault)));
       tally.spared = coverage.spared();
     }
+  }
+
+  bool hits_leader(const FaultInterval& fault) const {
+    LeaderCoverage coverage(header_, fault.effect);
+    const size_t candidates = coverage.spared().size();
+    coverage.add(fault, timeline_.view.leaders_at(fault.asked));
+    return coverage.spared().size() < candidates;
+  }
+
+  // A fault that ended in an excused outage, unless one like it has shown what the store does.
+  const FaultInterval* inconclusive_fault(const std::string& kind) {
+    const FaultInterval* excused[2] = {};  // by whether it hit the leader
+    bool is_shown[2] = {};
+    for (const FaultInterval& fault : faults_) {
+      if (fault.kind != kind || !fault.installed || !fault.bit) continue;
+      const Showing showing = showings_.of(fault);
+      if (showing == Showing::kNothing) continue;
+      if (showing == Showing::kExcusedOutage)
+        excused[hits_leader(fault)] = &fault;
+      else
+        is_shown[hits_leader(fault)] = true;
+    }
+    for (const bool on_leader : {true, false})
+      if (excused[on_leader] != nullptr && !is_shown[on_leader]) return excused[on_leader];
+    return nullptr;
   }
 
   // Whether answers were owed in all of [from, to].
@@ -330,6 +358,10 @@ class Audit {
                std::to_string(under_needed) + " needed on the majority during a fault",
            deeper);
     }
+    if (const FaultInterval* fault = under_needed > 0 && !own && !is_foreign(header_) ? inconclusive_fault(kind) : nullptr)
+      miss(fmt::format("{}: the majority did not serve under the fault at {}, but did not have to, "
+                       "as when a node is catching up", kind, format_point(fault->asked)),
+           "a lower `--rate`, or state `--recovery-time`, which includes catching up");
     if (best.majority_after && best.ok_after_heal < after_needed) {
       miss(kind + ": " + std::to_string(best.ok_after_heal) + " ok of " +
                std::to_string(after_needed) + " needed within " + format_duration(after_heal_) + " after a heal",
@@ -493,6 +525,7 @@ class Audit {
   const Routing routing_{header_};
   const ClusterTimeline timeline_ = cluster_timeline(history_);
   const std::vector<OwedSpan> owed_ = owed(header_, Topology(header_), timeline_, OwedService::kReads);
+  FaultShowings showings_{history_, timeline_};
   // A cluster that has restarted must elect first.
   const Nanos elections_ = header_.raw[kGoals].is_null() ? Nanos{} : timing_of(header_).election_timeout_min * 4;
   const Nanos after_heal_ = std::max(kAfterHeal, elections_) + stated_recovery_time(header_);

@@ -219,6 +219,18 @@ bool is_owed_under(const HistoryHeader& header, std::vector<FaultInterval> fault
   return ClusterMoment(header, topology, faults, {}, primaries).owes(OwedService::kReads);
 }
 
+// A custom fault that declares no effect may do anything to any node.
+bool may_stop(const FaultInterval& fault, Symbol node) {
+  return !fault.of_links() &&
+         (!fault.completed || fault.effect == FaultEffect::kOther || is_among(fault.victims, node));
+}
+
+bool demands_takeover(const HistoryHeader& header, FaultEffect effect) {
+  using enum FaultEffect;
+  return (effect == kPartition || effect == kPause || effect == kCrash) &&
+         claimed::failover(header.raw);
+}
+
 LeaderCoverage::LeaderCoverage(const HistoryHeader& header, FaultEffect effect,
                                std::optional<int> group)
     : header_(&header), topology_(header), spared_(header.nodes) {
@@ -242,13 +254,23 @@ bool LeaderCoverage::hits(const FaultInterval& fault, Symbol node) const {
   return !quorum.empty() || !topology_.has_groups() || 2 * cut_off >= std::ssize(topology_.nodes());
 }
 
-void LeaderCoverage::add(const FaultInterval& fault, const std::vector<Symbol>& leaders) {
+bool LeaderCoverage::must_replace(const FaultInterval& fault, Symbol node) const {
+  FaultInterval loss = stopped_node(node);
+  loss.voters = fault.voters;
+  return demands_takeover(*header_, fault.effect) && is_owed_under(*header_, {loss});
+}
+
+void LeaderCoverage::add(const FaultInterval& fault, const std::vector<Symbol>& leaders,
+                         Takeover takeover) {
+  const auto tests = [&](Symbol node) {
+    return hits(fault, node) && (takeover == Takeover::kSeen || !must_replace(fault, node));
+  };
   const auto group_of = [this](const std::string& node) {
     return topology_.group_of(Symbol(node));
   };
   for (int i = 0; i < topology_.group_count(); ++i) {
     const size_t hit = std::erase_if(spared_, [&](const std::string& node) {
-      return group_of(node) == i && hits(fault, leaders[i].empty() ? Symbol(node) : leaders[i]);
+      return group_of(node) == i && tests(leaders[i].empty() ? Symbol(node) : leaders[i]);
     });
     if (hit > 0 &&
         (topology_[i].type != GroupType::kData || std::ranges::count(spared_, i, group_of) == 0))

@@ -39,18 +39,31 @@ std::vector<OwedSpan> owed(const HistoryHeader& header, const Topology& topology
 // Whether reads are owed while these faults are all in force, wherever the leader was.
 bool is_owed_under(const HistoryHeader& header, std::vector<FaultInterval> faults);
 
+// Whether the fault excuses this node of a store that claims `always_available`.
+bool may_stop(const FaultInterval& fault, Symbol node);
+
+// Whether the store was seen to serve under a fault, or had all its time to do so.
+enum class Takeover : uint8_t { kSeen, kNotSeen };
+
+// Whether a store must be available while a minority suffers such a fault, and so must take over.
+bool demands_takeover(const HistoryHeader& header, FaultEffect effect);
+
 // Whether the faults of one kind have hit the leader or, while none was known, each node. That is
-// required of one group of each kind; in a group without data, any node will do.
+// required of one group of each kind; in a group without data, any node will do. Where the store
+// must be available without that node, a hit counts only with a takeover.
 class LeaderCoverage {
  public:
   // With `group`, only that one counts.
   LeaderCoverage(const HistoryHeader& header, FaultEffect effect, std::optional<int> group = {});
-  void add(const FaultInterval& fault, const std::vector<Symbol>& leaders);  // by group
+  // The leaders are by group.
+  void add(const FaultInterval& fault, const std::vector<Symbol>& leaders,
+           Takeover takeover = Takeover::kSeen);
   // The nodes that may have led through all of them; empty once the leaders were hit.
   const std::vector<std::string>& spared() const { return spared_; }
 
  private:
   bool hits(const FaultInterval& fault, Symbol node) const;
+  bool must_replace(const FaultInterval& fault, Symbol node) const;
 
   const HistoryHeader* header_;
   Topology topology_;

@@ -74,6 +74,20 @@ TEST_F(ExecRun, PowerLossProvesNothingOfAStoreThatKeepsItsDataElsewhere) {
   EXPECT_THAT(ended.out, testing::Not(HasSubstr("more faults")));
 }
 
+TEST_F(ExecRun, PowerLossProvesNothingIfTheLoadWritesNothingInTheDataFolder) {
+  ASSAY_SKIP_IF(prerequisites::missing_fuse());
+  describe(speaking("client"), R"(, "scratch": ["state*", "data/trace"], "daemons": {"other":
+      ["sh", "-c", "date >data/started; while sleep 0.05; do echo x >>data/trace; done"]})");
+  const std::string file = scratch_.path() + "/mystore.json";
+  std::string text = text_of_file(file);
+  text.erase(text.find("/data/state"), 5);
+  text.replace(text.find(R"("process")"), 9, R"("sync")");
+  std::ofstream(file) << text;
+  const Ended ended = run({"--time-limit", "2s", "--nemesis", "power-loss:all"});
+  EXPECT_EQ(ended.code, 4) << ended.out << ended.err;
+  EXPECT_THAT(ended.out, HasSubstr("the load has written nothing in {folder}/data"));
+}
+
 TEST_F(ExecRun, TheCommandsOfADescriptionAreRunInTheirPlaces) {
   describe(speaking("client"), R"(, "install": ["touch", "{folder}/installed"],
       "diagnose": ["sh", "-c", "echo {node} says nothing new; exit 4"],

@@ -14,7 +14,7 @@ namespace assay {
 namespace {
 
 constexpr int kSituationTries = 2, kFaultTries = 3, kAimsIntoAction = 3;
-constexpr int kAimsPerGroup = 5;  // up to four minorities cover a group
+constexpr int kAimsPerGroup = 7;  // all nodes at once, up to four minorities, and second chances
 
 void add_situation_goals(const Plan& plan, std::vector<PacedGoal>& goals) {
   using enum GoalNeed;

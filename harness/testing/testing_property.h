@@ -32,9 +32,11 @@ struct Property {
     if (!holds) ADD_FAILURE() << name << ": " << context;
   }
 
+  // Only a few seeds that ASSAY_ORACLE_SEEDS names may leave a property out.
   void report(uint64_t seeds) const {
     fmt::print("{}: failed in {} of {}\n", name, failed, applied);
-    EXPECT_TRUE(applied > 0 || seeds < 99) << name << ": never applied";
+    const bool are_picked = std::getenv("ASSAY_ORACLE_SEEDS") != nullptr && seeds < 99;
+    EXPECT_TRUE(applied > 0 || are_picked) << name << ": never applied";
   }
 };
 

@@ -164,9 +164,7 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
     result_.failed_alone = failed_alone ? kind : "";
     result_.took_effect |= in_force_.back().bit;
     if (is_owed_under(shared_.header, {in_force_.back()})) result_.left_majority.emplace(kind);
-    const auto coverage = shared_.coverage.find(kind);
-    if (coverage != shared_.coverage.end() && in_force_.back().bit)
-      coverage->second.add(in_force_.back(), leaders_at_start_);
+    cover_leader(in_force_.back(), Takeover::kNotSeen);
     // A step that did not wait for this start has counted answers from before the fault.
     shared_.traffic.restart_tally();
     ++faults_started_;
@@ -180,6 +178,18 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
   const bool leader_lost = faults_started_ == 1 && owed_ && leader_before_ >= 0 &&
                            std::ranges::count(majority_, leader_before_) == 0;
   leader_lost_ = leader_lost ? context.now : kNever;
+}
+
+void Episode::cover_leader(const FaultInterval& fault, Takeover takeover) {
+  const auto coverage = shared_.coverage.find(fault.kind);
+  if (coverage != shared_.coverage.end() && fault.bit)
+    coverage->second.add(fault, leaders_at_start_, takeover);
+}
+
+// The episode's first fault is in force, alone, and a majority owes service.
+bool Episode::tests_takeover() const {
+  return stage_ == Stage::kFaults && owed_ && faults_started_ == 1 && in_force_.size() == 1 &&
+         starts_open_ + stops_open_ == 0;
 }
 
 // A fault is sure to be in force only once it is verified. The last quarter of a call that succeeds
@@ -346,7 +356,7 @@ Next Episode::run(const step::Await& await, const Context& context) {
     if (current_.overdue) shared_.outage.limit = {};
     return Next::done();
   }
-  current_.overdue |= stage_ == Stage::kFaults && awaits_failover(context.now) &&
+  current_.overdue |= awaits_service(await, context.now) &&
                       context.now - current_.began > shared_.stall_limit + kStallMargin;
   // Status samples arrive without a completion, so the condition is polled.
   const Nanos poll = shared_.tick / 15;
@@ -394,6 +404,13 @@ void Episode::observe(Nanos now) {
     result_.failover = now - std::exchange(leader_lost_, kNever);
     shared_.failover = std::max(shared_.failover, *result_.failover);
   }
+  // Within an election timeout, a write may still be the old leader's.
+  if (std::exchange(current_.writes_ok, served.writes_ok) < served.writes_ok && !took_over_ &&
+      tests_takeover() && now - starts_.front().invoked > shared_.tick &&
+      !has_outage(majority_, ServiceGrain::kReadsOrWrites, now)) {
+    took_over_ = true;
+    cover_leader(in_force_.front(), Takeover::kSeen);
+  }
   // Once a heal was invoked, a store may serve only because its node is back.
   if (stage_ == Stage::kHealing || stops_open_ > 0) return;
   if (in_force_.empty() || !in_force_.front().bit) return;
@@ -420,6 +437,34 @@ bool Episode::awaits_failover(Nanos now) const {
   };
   return owed_ && shared_.outage.must_fail_over &&
          std::ranges::any_of(shared_.traffic.workloads(), waits);
+}
+
+// A store may serve until it notices the fault, so only the second half of the wait counts.
+bool Episode::has_outage(const NodeSet& nodes, ServiceGrain grain, Nanos now) const {
+  const Nanos since = now - (now - current_.began) / 2;
+  return std::ranges::any_of(shared_.traffic.workloads(), [&](const Tallies* workload) {
+    return workload->has_outage(nodes, since, grain);
+  });
+}
+
+// A heal would cut it short, before the checker can tell whether it is too long.
+bool Episode::has_owed_outage(Nanos now) const {
+  if (owed_ && shared_.outage.must_fail_over &&
+      has_outage(majority_, ServiceGrain::kReadsOrWrites, now))
+    return true;
+  const auto fails_alone = [&](const NodeInfo& node) {
+    const auto stops = [&](const FaultInterval& one) { return may_stop(one, Symbol(node.name)); };
+    return has_outage({node.index}, ServiceGrain::kEachKind, now) &&
+           shared_.cluster.runs(node.index) && std::ranges::none_of(in_force_, stops);
+  };
+  return shared_.means.always_available &&
+         std::ranges::any_of(shared_.cluster.nodes(), fails_alone);
+}
+
+bool Episode::awaits_service(const step::Await& await, Nanos now) const {
+  return stage_ == Stage::kFaults &&
+         (awaits_failover(now) ||
+          (await.condition == Condition::kExercised && has_owed_outage(now)));
 }
 
 bool Episode::all_serve() const {
@@ -488,7 +533,7 @@ bool Episode::holds(const step::Await& await, const Context& context) const {
     case Condition::kExercised:
       return held_long_enough(context.now) &&
              ((busy && has_served_each(context.now)) || majority_.empty()) &&
-             minority_was_asked(context.now);
+             minority_was_asked(context.now) && !has_owed_outage(context.now);
     case Condition::kHealed:
       return std::ranges::all_of(
           shared_.lanes, [&](const auto& lane) { return context.workers->is_free(lane.second); });
@@ -514,7 +559,7 @@ Nanos Episode::deadline(const step::Await& await, Nanos now) const {
   }
   // A silent majority is given long enough to prove a liveness bug. Under partial connectivity
   // correct stores may stall too, so such a fault ends before that.
-  if (stage_ == Stage::kFaults && awaits_failover(now))
+  if (awaits_service(await, now))
     return std::max(began + unavailable,
                     std::min(began + shared_.outage.limit, shared_.outage.latest));
   if (await.condition == Condition::kServing ||
@@ -533,6 +578,12 @@ void Episode::time_out(const step::Await& await) {
     return;
   }
   result_.reached = false;
+  // More faults on that node would show no more. A store that was not given all its time gets a
+  // second chance.
+  if (await.condition == Condition::kExercised && tests_takeover() &&
+      (shared_.outage.must_fail_over ||
+       !shared_.waited_in_vain.insert(in_force_.front().kind).second))
+    cover_leader(in_force_.front(), Takeover::kSeen);
   // With fewer writes than intended the remaining steps are still worth running.
   abandoned_ =
       await.condition != Condition::kWrites || shared_.traffic.tally(majority_).writes_ok == 0;

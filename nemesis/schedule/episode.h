@@ -50,6 +50,7 @@ struct EpisodeContext {
   HistoryHeader header = {};
   const ClusterView* view = nullptr;                            // may be null
   std::map<std::string, LeaderCoverage, std::less<>> coverage;  // of kinds that must hit the leader
+  std::set<std::string> waited_in_vain;  // the kinds under which a takeover has once failed to come
   LogMoments* moments = nullptr;
   ComparisonControl comparison;
   std::set<std::string> actions;           // the kinds that do not last
@@ -95,6 +96,7 @@ class Episode final : public Generator {
     Nanos began = kNever;
     Nanos progress = kNever;  // the latest of the first few ok operations
     int ok = 0;
+    int writes_ok = 0;
     bool wrote = false;
     bool overdue = false;  // an outage has exceeded the stall limit, and is being measured
     Nanos next_sample;
@@ -126,6 +128,11 @@ class Episode final : public Generator {
   void time_out(const step::Await& await);
   void observe(Nanos now);
   bool awaits_failover(Nanos now) const;
+  bool has_outage(const NodeSet& nodes, ServiceGrain grain, Nanos now) const;
+  bool has_owed_outage(Nanos now) const;
+  bool awaits_service(const step::Await& await, Nanos now) const;
+  bool tests_takeover() const;
+  void cover_leader(const FaultInterval& fault, Takeover takeover);
   NodeSet entrances_to(const NodeSet& nodes) const;
   bool all_serve() const;
   bool serves_again() const;
@@ -162,6 +169,7 @@ class Episode final : public Generator {
   Nanos leader_lost_ = kNever;
   Nanos healing_began_;
   Nanos links_resume_;       // when TCP has retransmitted on all healed links
+  bool took_over_ = false;   // under the first fault
   bool may_differ_ = false;  // the replicas, since they were last compared
   bool measured_ = false;    // the recovery
   EpisodeResult result_;

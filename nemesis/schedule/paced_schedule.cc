@@ -224,7 +224,7 @@ class PacedSchedule final : public Generator {
       case GoalKind::kAlone:
         return begin_alone(goal.index, tallies_[goal.item].attempted);
       case GoalKind::kLeader:
-        return begin_aimed(fault_of(goal));
+        return begin_aimed(fault_of(goal), tallies_[goal.item].attempted);
       case GoalKind::kEveryNode:
         return begin_single(fault_of(goal), shapes_[goal.index].draw());
     }
@@ -297,9 +297,9 @@ class PacedSchedule final : public Generator {
     begin_single(fault, allowed ? wanted : shapes_[index].draw());
   }
 
-  // Where no leader is known, a partition takes the nodes a minority at a time, and an orderly
-  // restart one at a time.
-  void begin_aimed(const PacedFault& fault) {
+  // Where no leader is known, a fault of nodes first takes them all, and an orderly restart one at
+  // a time. A partition takes a minority at a time, as does a fault that still needs a takeover.
+  void begin_aimed(const PacedFault& fault, int attempts) {
     const auto& spared = shared_.coverage.at(fault.kind).spared();
     const int aimed = topology().group_of(Symbol(spared.at(0)));
     const auto strike = [&](const char* shape) {
@@ -309,16 +309,18 @@ class PacedSchedule final : public Generator {
     if (topology().has_groups() &&
         (topology()[aimed].type != GroupType::kData || topology()[aimed].size == 1))
       return strike("one");
-    if (traits_of(shared_.header, fault.kind).effect == FaultEffect::kRestart)
-      return begin_single(fault, spared.front());
-    if (fault.takes_nodes) return strike("all");
+    const FaultEffect effect = traits_of(shared_.header, fault.kind).effect;
+    if (effect == FaultEffect::kRestart) return begin_single(fault, spared.front());
+    if (fault.takes_nodes && (attempts == 0 || !demands_takeover(shared_.header, effect)))
+      return strike("all");
     NodeSet group = topology()[aimed].nodes();
     std::erase_if(group, [&](int node) {
       return std::ranges::count(spared, shared_.cluster.nodes()[node].name) == 0;
     });
-    begin(fault.kind, {aimed}, [group](Steps& s) mutable {
-      group.resize(std::min<size_t>(group.size(), std::max(1, s.minority())));
-      s.isolate(group);
+    begin(fault.kind, {aimed}, [&fault, group](Steps& s) mutable {
+      const int tolerated = s.group().votes ? s.minority() : s.group().tolerates;
+      group.resize(std::min<size_t>(group.size(), std::max(1, std::min(s.minority(), tolerated))));
+      fault.takes_nodes ? s.strike(fault.kind, group) : s.isolate(group);
       s.add(step::Await{step::Condition::kExercised});
     });
   }

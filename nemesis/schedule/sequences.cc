@@ -291,13 +291,14 @@ void changing_quorums(Steps& s) {
 void long_absence(Steps& s) {
   constexpr Nanos kAbsence = seconds(15);
   const NodeSet away = s.pick(1, {s.leader()});
-  if (s.means().can_crash() && s.rng().chance(1, 2)) {
+  if (!s.means().always_available && s.means().can_crash() && s.rng().chance(1, 2)) {
     s.crash(away);
   } else {
     s.isolate(away);
   }
   s.hold(kAbsence);
   s.await_writes(10);
+  if (s.means().always_available) s.add(step::Await{step::Condition::kExercised});
 }
 
 // After a crash, `member` is the only node of the new majority that had the latest writes.
@@ -612,7 +613,10 @@ void both_sides_write(Steps& s) {
     s.load(LoadLevel::kBurst);
     if (s.means().always_available) s.add(step::Await{step::Condition::kWrites, {node}, 20});
     s.load(LoadLevel::kNormal);
-    s.hold(s.tick() * 3);
+    if (s.means().always_available)
+      s.add(step::Await{step::Condition::kExercised});
+    else
+      s.hold(s.tick() * 3);
   }
 }
 
@@ -670,6 +674,9 @@ Need look_up(SequenceNeeds need, const SequenceMeans& means) {
       return {means.safe_retries, "the claim safe_retries"};
     case SequenceNeeds::kConflicts:
       return {means.converges && means.nodes >= 3, "the claim converges and three nodes"};
+    case SequenceNeeds::kSpareNode:
+      return {(means.has_leader && means.nodes >= 3) || (means.always_available && means.nodes > 1),
+              "a leader or the claim always_available"};
     case SequenceNeeds::kProbes:
       break;
   }
@@ -834,8 +841,9 @@ const std::vector<FaultSequence>& all_sequences() {
        changing_quorums,
        true},
       {"long-absence",
-       "a follower is away for 15 s, and writes must succeed to the end (runs only if named)",
-       {kLeader, kPartition},
+       "a follower is away for 15 s, and writes must succeed to the end; with always_available, "
+       "that node must serve too (runs only if named)",
+       {kSpareNode, kPartition},
        long_absence,
        true},
       {"both-sides-write",

@@ -26,6 +26,7 @@ enum class SequenceNeeds : uint8_t {
   kSafeRetries,
   kPowerLoss,
   kConflicts,
+  kSpareNode,  // that may be away: a follower, or any node of a store that is always available
 };
 
 struct FaultSequence {

@@ -29,6 +29,14 @@ void Tallies::sent(Worker worker, const Op& op) {
   tally.invoked |= telling;
   tally.write_asked |= writes;
   tally.writes_open += writes;
+  if (!telling) return;
+  const Service wanted{node_of_worker_[worker], op.f, writes};
+  auto service = std::ranges::find_if(services_, [&](const Service& one) {
+    return one.node == wanted.node && one.kind == wanted.kind && one.writes == wanted.writes;
+  });
+  if (service == services_.end()) service = services_.insert(service, wanted);
+  ++service->open;
+  requests_[worker].service = service - services_.begin();
 }
 
 void Tallies::ended(Worker worker, const Op& completion, Nanos now) {
@@ -37,6 +45,8 @@ void Tallies::ended(Worker worker, const Op& completion, Nanos now) {
   const bool ok = completion.type == OpType::kOk, working = shows_a_working_node(completion);
   Tally& tally = tallies_[node_of_worker_[worker]];
   tally.answered |= working;
+  Service& service = services_[request.service];
+  --service.open;
   if (request.writes) {
     --tally.writes_open;
     tally.write_ended = now;
@@ -44,6 +54,8 @@ void Tallies::ended(Worker worker, const Op& completion, Nanos now) {
   if (const int shard = shard_ ? named_shard(topology_, completion.extra) : -1;
       shard >= 0 && shard != shard_)
     return;
+  if (!working) service.failed = now;
+  if (op_class::decides(completion.type, op_class::error_of(completion))) service.served = now;
   tally.ok += ok;
   tally.writes_ok += ok && request.writes;
   // A failed comparison needs no disk and no quorum, so it says nothing of the writes after it.
@@ -53,6 +65,7 @@ void Tallies::ended(Worker worker, const Op& completion, Nanos now) {
 
 void Tallies::restart() {
   std::ranges::fill(tallies_, Tally{});
+  services_.clear();
   for (Request& request : requests_) request.tallied = false;
   for (Worker worker = 0; worker < workers_; ++worker)
     tallies_[node_of_worker_[worker]].asked |= requests_[worker].open;
@@ -77,6 +90,20 @@ Tally Tallies::of(const NodeSet& nodes) const {
     sum.compactions += tallies_[node].compactions;
   }
   return sum;
+}
+
+bool Tallies::has_outage(const NodeSet& nodes, Nanos since, ServiceGrain grain) const {
+  const auto is_theirs = [&](const Service& one) {
+    return std::ranges::count(nodes, one.node) > 0;
+  };
+  return std::ranges::any_of(services_, [&](const Service& asked) {
+    const auto serves_it = [&](const Service& one) {
+      return one.served >= since && one.writes == asked.writes &&
+             (grain == ServiceGrain::kReadsOrWrites || one.kind == asked.kind) && is_theirs(one);
+    };
+    return (asked.open > 0 || asked.failed >= since) && is_theirs(asked) &&
+           std::ranges::none_of(services_, serves_it);
+  });
 }
 
 }  // namespace assay

@@ -28,6 +28,9 @@ struct Tally {
   int compactions = 0;
 };
 
+// Which requests make up one service.
+enum class ServiceGrain : uint8_t { kReadsOrWrites, kEachKind };
+
 class Tallies {
  public:
   // The workers from `workers` on are probes.
@@ -41,12 +44,25 @@ class Tallies {
   void count_only(std::optional<int> shard) { shard_ = shard; }
   bool has_open_write() const;
   Tally of(const NodeSet& nodes) const;
+  // Whether these nodes have failed a service since that time or keep it waiting, and have not
+  // served it since.
+  bool has_outage(const NodeSet& nodes, Nanos since, ServiceGrain grain) const;
 
  private:
+  // One kind of request to one node.
+  struct Service {
+    int node = 0;
+    Symbol kind;
+    bool writes = false;
+    int open = 0;
+    Nanos served{-1}, failed{-1};  // the latest
+  };
+
   struct Request {
     bool open = false;
     bool tallied = false;  // it was invoked since restart()
     bool writes = false;
+    size_t service = 0;  // its index, while it is tallied
   };
 
   std::vector<int> node_of_worker_;
@@ -55,6 +71,7 @@ class Tallies {
   std::optional<int> shard_;
   std::vector<Request> requests_;  // by worker
   std::vector<Tally> tallies_;     // by node
+  std::vector<Service> services_;
 };
 
 }  // namespace assay

@@ -232,7 +232,9 @@ class GuaranteeAssessor {
                                    listed(without_effect));
     if (!off_target.empty())
       worsen(Status::kVacuous,
-             "required faults hit neither the leader nor every node: " + listed(off_target));
+             "required faults hit neither the leader nor every node, or the others were not seen "
+             "to take over: " +
+                 listed(off_target));
     if (!left_out.empty()) worsen(Status::kNotTested, "not tested under " + listed(left_out));
     result_.accepted = accepted && result_.status == Status::kNotTested;
   }

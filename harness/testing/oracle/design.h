@@ -172,6 +172,14 @@ struct Conflicts {
   ConflictBug flaw = ConflictBug::kNone;
 };
 
+// Some operations fail from a while after a node has gone until it is back. Where every node
+// writes, they fail on a node that is alone. Elsewhere they fail on all, unless the leader has
+// changed.
+struct AbsenceFlaw {
+  std::vector<std::string> refused;
+  Nanos after;
+};
+
 struct Design {
   Shape shape;
   Data data;
@@ -203,11 +211,14 @@ struct Design {
   std::optional<Clients> clients;
   // Conditional writes fail while any node is away. Only the workloads that have them can tell.
   bool guards_need_all = false;
+  std::optional<AbsenceFlaw> absence;
   // Beside `flaw`. In each run, the first one to be triggered hides the others.
   std::vector<Flaw> rivals = {};  // NOLINT(readability-redundant-member-init): optional
 
   Retries retries() const { return clients ? clients->retries : Retries::kNever; }
-  bool is_correct() const { return !flaw && !guards_need_all && retries() != Retries::kUnsafe; }
+  bool is_correct() const {
+    return !flaw && !guards_need_all && !absence && retries() != Retries::kUnsafe;
+  }
   int replicas() const { return shape == Shape::kOneNode ? 1 : kVoters + non_voters.count; }
   int nodes() const { return shards * replicas() + routers; }
   bool elects() const { return shape == Shape::kQuorum || shape == Shape::kLeaderOnly; }

@@ -81,7 +81,10 @@ void FlawedStore::boot(sim::Machine& machine) {
 void FlawedStore::tick(int node) {
   store_.tick(node);
   sim::Machine* machine = store_.ready_machine(node);
-  if (is_whole()) last_whole_ = loop_.now();
+  if (is_whole()) {
+    last_whole_ = loop_.now();
+    last_whole_term_ = store_.term();
+  }
   if (machine == nullptr || first_request_ == kNever) return;
   if (loop_.now() > first_request_ + seconds(1)) trigger(FlawTrigger::kAlways);
   note_silence(node);
@@ -125,7 +128,7 @@ void FlawedStore::report_host(sim::Machine& machine) {
 void FlawedStore::request(int node, const Op& op, const Reply& reply) {
   first_request_ = std::min(first_request_, loop_.now());
   if (is_starved()) return;
-  if (design_.guards_need_all && !op.expected.none() && !is_whole())
+  if ((design_.guards_need_all && !op.expected.none() && !is_whole()) || misses_a_node(node, op))
     return reply(refusal(op, "unavailable"));
   if (active_since_ == kNever || !in_scope(node, op)) return store_.request(node, op, reply);
   if (has(kExit)) {
@@ -156,6 +159,17 @@ bool FlawedStore::is_whole() const {
   for (int a = 0; a < design_.replicas(); ++a)
     for (int b = 0; b < design_.replicas(); ++b)
       if (!store_.hears(a, b)) return false;
+  return true;
+}
+
+bool FlawedStore::misses_a_node(int node, const Op& op) const {
+  const auto& flaw = design_.absence;
+  if (!flaw || std::ranges::count(flaw->refused, op.f.text()) == 0 || is_whole() ||
+      loop_.now() - last_whole_ < flaw->after)
+    return false;
+  if (design_.shape != Shape::kEveryNode) return store_.term() == last_whole_term_;
+  for (int peer = 0; peer < design_.replicas(); ++peer)
+    if (peer != node && store_.hears(node, peer)) return false;
   return true;
 }
 

@@ -55,6 +55,7 @@ class FlawedStore {
   void note_stall(const Op& op);
   void watch_stall();
   bool is_whole() const;
+  bool misses_a_node(int node, const Op& op) const;
   bool writes_alone(int node, const Op& op);
   void report_host(sim::Machine& machine);
   void falsify(const Op& request, Op& answer);
@@ -69,6 +70,7 @@ class FlawedStore {
   Nanos active_since_ = kNever;
   Nanos first_request_ = kNever;
   Nanos last_whole_;
+  int64_t last_whole_term_ = 0;
   Nanos next_host_line_;
   std::set<int> awaiting_restart_;
   std::map<int, Stint> stints_;

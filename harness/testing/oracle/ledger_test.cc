@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <set>
 
 #include "checkers/base/formatting.h"
 #include "harness/testing/oracle/testing_certify.h"
@@ -37,7 +38,9 @@ TEST(LedgerOracle, PackedEqualsUnpacked) {
   const auto [first, last] = seeds_to_run(12);
   Property found{"a flaw that is found without packs is found with them"},
       passes{"a correct store passes with and without packs"};
-  for (uint64_t seed = first; seed <= last; ++seed) {
+  std::set<uint64_t> seeds{28};  // the pack's load keeps a follower behind, so nothing is owed
+  for (uint64_t seed = first; seed <= last; ++seed) seeds.insert(seed);
+  for (const uint64_t seed : seeds) {
     Design design = draw_design_with_tokens(seed);
     if (seed % 2 == 0) design.flaw.reset();
     design.guards_need_all = seed % 4 == 0 && design.elects() && design.status;

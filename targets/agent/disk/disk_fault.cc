@@ -106,11 +106,13 @@ void DiskFault::look_for_strays(const std::string& daemon) {
 }
 
 // The disk program's own folder lies below its mount, where reading has no effect on a fault.
+std::string DiskFault::files() const {
+  return disk_->real.is_mounted() ? disk_->folder
+                                  : "/proc/" + std::to_string(disk_->fuse.program()) + "/cwd/";
+}
+
 void DiskFault::keep_files() const {
-  const std::filesystem::path folder = disk_->folder;
-  keep_copy(disk_->real.is_mounted() ? disk_->folder
-                                     : "/proc/" + std::to_string(disk_->fuse.program()) + "/cwd/",
-            folder.parent_path() / kKeptCopyFolder);
+  keep_copy(files(), std::filesystem::path(disk_->folder).parent_path() / kKeptCopyFolder);
 }
 
 Result<FaultSeen> DiskFault::discard_unsynced(const Settings& settings) {
@@ -150,6 +152,9 @@ Result<FaultSeen> DiskFault::discard_unsynced(const Settings& settings) {
     seen.bit = false;
     seen.evidence = "the store writes outside " + only + ": move " + *disk_->outside.begin() +
                     " there, or list it in \"scratch\" if it holds no data";
+  } else if (settings.contains("unwritten")) {
+    seen.bit = false;
+    seen.evidence = "the load has written nothing in " + only;
   }
   return seen;
 }

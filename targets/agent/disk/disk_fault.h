@@ -60,9 +60,11 @@ class DiskFault : public NodeFault {
   // For a power loss. Call the first at each start, and the second while the daemon still runs.
   void watch_for_strays();
   void look_for_strays(const std::string& daemon);
-  // Once the daemon is dead. It has no effect on a store whose data is elsewhere.
+  // Once the daemon is dead. It has no effect on a store whose data is elsewhere, as the setting
+  // "unwritten" says too: the load has changed no file in the data folder of any node.
   Result<FaultSeen> discard_unsynced(const Settings& settings);
-  void keep_files() const;  // as they are now, while the daemon is dead
+  std::string files() const;  // a path to the data folder on which no fault lies
+  void keep_files() const;    // as they are now, while the daemon is dead
 
   FaultContext context_;
   std::shared_ptr<NodeDisk> disk_;

@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "targets/agent/disk/data_change.h"
 #include "targets/agent/disk/disk_fault.h"
 #include "targets/agent/trace/tracer_link.h"
 
@@ -35,6 +36,10 @@ class PowerLoss : public DiskFault {
   }
   void end(Done<FaultSeen> done) override {
     done(FaultSeen{.installed = true, .bit = std::exchange(lost_, false)});
+  }
+  // Its figure changes whenever the store writes its data.
+  void look(Done<FaultSeen> done) override {
+    done(FaultSeen{.figure = last_data_change(files(), disk_->folder, disk_->scratch)});
   }
 
  private:

@@ -53,6 +53,13 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
     }
   };
 
+  // What a node's data folder showed last, while one process ran undisturbed.
+  struct DataLook {
+    int starts = -1;  // that process, as in Member
+    Nanos settled;    // from then on, it is done with starting
+    std::optional<int64_t> change;
+  };
+
   struct Member {
     std::unique_ptr<DaemonHost> hand;
     std::string daemon;  // its name on the node
@@ -78,6 +85,7 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
     bool records_coverage = false;
     bool clock_watched = false;
     PastOwnFault past_own;
+    DataLook data;
     int starts = 0;
     Restart restart = Restart::kNone;
     Nanos restart_delay;
@@ -119,6 +127,8 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
   size_t changed_restarts = 0;
   int backups = 0;
   Origin origin = Origin::kNew;
+  enum class DataUse : uint8_t { kUnwatched, kUnwritten, kWritten };  // by the load, on any node
+  DataUse data_use = DataUse::kUnwatched;
   bool closing = false;
   bool set_up_failed = false;  // so no node is awaited any longer
 
@@ -231,8 +241,17 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
   void prepare_store(int node, const Callback<Effect>& done);
   void hash_programs(int node, const Callback<void>& done);
 
+  // --- data_watch.cc
+  static bool loses_power(const NodeFault& fault);
+  // Call it as the load begins. It ends with the first change.
+  void watch_data();
+  void poll_data();
+  void look_at_data(const std::function<void()>& done);
+  void note_data(int node, int starts, int64_t change);
+
   // --- faults_on_nodes.cc
   void begin_fault(const NodeFault& fault, int node, const Callback<Effect>& done);
+  void strike(const NodeFault& fault, int node, const Callback<Effect>& done);
   void look_at_fault(const std::string& kind, int node, Callback<Effect> done);
   // How far off the daemon's clock is, from the first fault of clocks on.
   void watch_clock(int node);

@@ -24,6 +24,15 @@ Effect effect_of(const FaultReport& report, const std::string& node) {
 }  // namespace
 
 void ClusterState::begin_fault(const NodeFault& fault, int node, const Callback<Effect>& done) {
+  if (data_use != DataUse::kUnwritten || !loses_power(fault)) return strike(fault, node, done);
+  look_at_data([self = shared_from_this(), fault, node, done] {
+    NodeFault told = fault;
+    if (self->data_use == DataUse::kUnwritten) told.settings["unwritten"] = "true";
+    self->strike(told, node, done);
+  });
+}
+
+void ClusterState::strike(const NodeFault& fault, int node, const Callback<Effect>& done) {
   Member& member = members[node];
   if (!member.running) return answer(done, Effect{false, false, name(node) + " is not running"});
   member.faults[fault.kind] = fault;

@@ -211,7 +211,10 @@ void NodeCluster::aim_at_next_version() {
   if (state_->next_version < std::ssize(state_->options.upgrades)) ++state_->next_version;
 }
 
-void NodeCluster::resume_faults() { state_->faults_ended = kNever; }
+void NodeCluster::resume_faults() {
+  state_->faults_ended = kNever;
+  state_->watch_data();
+}
 
 void NodeCluster::restore_before_start(const ActionCall& backup, const Callback<Effect>& done) { state_->restore_before_start(backup, done); }
 
