@@ -611,12 +611,12 @@ void both_sides_write(Steps& s) {
         plus({node}, s.pick(static_cast<int>(s.rng().below(std::max(1, s.voters() / 2))), {node}));
     s.isolate(side);
     s.load(LoadLevel::kBurst);
-    if (s.means().always_available) s.add(step::Await{step::Condition::kWrites, {node}, 20});
+    if (s.means().always_available) {
+      s.add(step::Await{step::Condition::kWrites, {node}, 20});
+      s.add(step::Await{step::Condition::kExercised});  // the burst brings it rare operations too
+    }
     s.load(LoadLevel::kNormal);
-    if (s.means().always_available)
-      s.add(step::Await{step::Condition::kExercised});
-    else
-      s.hold(s.tick() * 3);
+    if (!s.means().always_available) s.hold(s.tick() * 3);
   }
 }
 
