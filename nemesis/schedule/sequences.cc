@@ -298,7 +298,9 @@ void long_absence(Steps& s) {
   }
   s.hold(kAbsence);
   s.await_writes(10);
-  if (s.means().always_available) s.add(step::Await{step::Condition::kExercised});
+  if (!s.means().always_available) return;
+  s.load(LoadLevel::kBurst);  // so that the node is asked for rare operations too
+  s.add(step::Await{step::Condition::kExercised});
 }
 
 // After a crash, `member` is the only node of the new majority that had the latest writes.

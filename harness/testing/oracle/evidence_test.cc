@@ -29,6 +29,8 @@ TEST(EvidenceOracle, NoHealCutsAnOutageShort) {
   const auto [first, last] = seeds_to_run(8);
   Property blocked{"an outage that begins soon after a fault is blocked"},
       excused{"it is not valid where a slow follower excuses it"};
+  const Asked asked{.cases = {R"({"name": "followers", "workload": "register",
+      "nemesis": "pause:follower", "sequences": "none"})"}};
   for (uint64_t seed = first; seed <= last; ++seed) {
     const bool is_slow = seed / 4 % 2 == 1;
     const Design design{
@@ -41,7 +43,7 @@ TEST(EvidenceOracle, NoHealCutsAnOutageShort) {
                                              : std::vector<std::string>{"write", "cas"},
                                milliseconds(seed / 2 % 2 == 0 ? 0 : 100)}};
     Truth truth;
-    const auto certificate = certify_model(design, seed, truth);
+    const auto certificate = certify_model(design, seed, truth, asked);
     ASSERT_TRUE(certificate.ok()) << certificate.error().message;
     const std::string context = outcome_of(seed, design, *certificate);
     if (is_slow)
