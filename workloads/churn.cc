@@ -1,7 +1,8 @@
 // churn: unique values on hot and cold keys, with deletes.
 //
 // Hot keys are contended and expose ordering bugs, but a lost write is overwritten before anyone
-// misses it. Cold keys rarely change and are read again later, so data loss stays visible.
+// misses it. Cold keys rarely change and are read again later, so data loss stays visible. A store that
+// converges also gets keys that are written again after their deletion (recreated_keys.h).
 #include "workloads/churn.h"
 
 #include <algorithm>
@@ -13,6 +14,7 @@
 #include "checkers/base/settings_reader.h"
 #include "checkers/history/vocabulary.h"
 #include "workloads/keyed_run.h"
+#include "workloads/recreated_keys.h"
 #include "workloads/registry.h"
 
 namespace assay {
@@ -182,18 +184,21 @@ struct State {
                                    SizedKey(kKeptLargeKey), SizedKey(kKeptMediumKey)};
   int64_t next_value = 1;
   bool reads_large_values = false;
+  std::optional<RecreatedKeys> recreated = std::nullopt;
 
   static bool is_cold(Symbol key) { return key.text().starts_with('c'); }
   void invoked(const Op& op, Nanos now) {
     if (op.f != f::read) ++next_value;
     if (is_cold(op.key)) cold.invoked(op, now);
     for (SizedKey& key : sized) key.invoked(op, now);
+    if (recreated) recreated->invoked(op);
   }
   void completed(const Op& op, Nanos now) {
     if (is_cold(op.key)) cold.completed(op, now);
     if (op.f == f::read && op.key.text() == kLargeValueKey)
       reads_large_values |= op.type == OpType::kOk && !op.value.is_null();
     for (SizedKey& key : sized) key.completed(op, now);
+    if (recreated) recreated->completed(op, now);
   }
 };
 
@@ -206,7 +211,7 @@ class GroupLoad final : public Generator {
   Next next(const Context& context) override {
     const Worker worker = context.idlest();
     if (worker == kNoWorker) return Next::pending();
-    Op op = choose(state_.roles[worker], context.now);
+    Op op = choose(worker, context.now);
     op.process = context.workers->process(worker);
     op.time = context.now;
     return Next::ready(std::move(op), worker);
@@ -223,13 +228,16 @@ class GroupLoad final : public Generator {
   }
 
  private:
-  Op choose(Role role, Nanos now) const {
+  Op choose(Worker worker, Nanos now) const {
+    const Role role = state_.roles[worker];
     Rng rng(seed_);
     const int64_t value = state_.next_value;
     const bool reading = role == Role::kBoth ? rng.chance(1, 2) : role == Role::kReader;
     for (const SizedKey& key : state_.sized)
       if (auto op = key.due(reading, now, value); op && (state_.with_delete || op->f != f::delete_))
         return *op;
+    if (state_.recreated && rng.chance(1, 2))
+      if (auto op = state_.recreated->due(worker, reading, now, value)) return *op;
     if (reading) {
       const bool hot = state_.cold.empty() || rng.chance(1, 2);
       return hot ? operation(f::read, hot_) : state_.cold.read(rng, now);
@@ -275,6 +283,8 @@ class Churn final : public Workload {
     const bool with_list = list == "auto" ? options.lists_need_cover : list == "true";
     const auto state = std::make_shared<State>(
         State{assign_roles(options), with_cas, with_delete, ColdKeys(with_list)});
+    if (with_delete && options.replicas == Replicas::kLaggingWithOwnRevisions)
+      state->recreated.emplace(options);
     KeyedShape shape;
     if (!with_cas) shape.unused_ops = {f::cas};
     if (!with_delete) shape.unused_ops.push_back(f::delete_);
@@ -282,6 +292,8 @@ class Churn final : public Workload {
     shape.on_completion = [state](const Op& op, Nanos now) { state->completed(op, now); };
     shape.other_keys = [state] {
       std::vector<Symbol> keys = state->cold.written();
+      if (state->recreated)
+        keys.insert(keys.end(), state->recreated->used().begin(), state->recreated->used().end());
       // Its value may be too large to be read in time.
       if (state->reads_large_values) keys.emplace_back(kLargeValueKey);
       keys.insert(keys.begin(), {Symbol(kKeptLargeKey), Symbol(kKeptMediumKey)});

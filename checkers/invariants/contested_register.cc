@@ -5,6 +5,7 @@
 
 #include "checkers/anomalies.h"
 #include "checkers/base/formatting.h"
+#include "checkers/invariants/seen_deletes.h"
 
 namespace assay {
 namespace {
@@ -26,29 +27,12 @@ std::string held(const Value& value) {
 
 }  // namespace
 
-Witnesses::Witnesses(const History& history)
-    : routing_(history.header()), restarts_(outages(history)) {
-  std::erase_if(restarts_, [](const FaultInterval& fault) {
-    return fault.of_links() || fault.effect == FaultEffect::kPause ||
-           fault.effect == FaultEffect::kClock;
-  });
-}
-
-Value Witnesses::place_of(const Operation& op) const {
-  if (op.node().empty()) return op.process().id;
-  return routing_.hides_replica(op) ? Value() : Value(routing_.receiver(op));
-}
-
-bool Witnesses::may_forget_between(const Operation& read, const Operation& write) const {
-  return std::ranges::any_of(restarts_, [&](const FaultInterval& fault) {
-    return fault.asked <= write.return_time() && fault.healed_at >= read.invoke_time() &&
-           (read.node().empty() || std::ranges::count(fault.victims, routing_.receiver(read)) > 0);
-  });
-}
-
 ContestedRegister::ContestedRegister(const History& history, const Witnesses& witnesses,
                                      const KeyTrack& track, const std::vector<KeyEvent>& finals)
-    : history_(history), witnesses_(witnesses), initial_(history.header().initial_of(track.key)) {
+    : history_(history),
+      witnesses_(witnesses),
+      track_(track),
+      initial_(history.header().initial_of(track.key)) {
   for (const KeyEvent& event : track.events) {
     const Operation op = history[event.id];
     if (event.did == Did::kRead && event.ok()) reads_[event.value].push_back(&event);
@@ -96,13 +80,14 @@ std::optional<ContestedRegister::Successor> ContestedRegister::successor_of(
 
 std::optional<Finding> ContestedRegister::judge_absence(const KeyEvent& read,
                                                         const Events& deletes) const {
-  const KeyEvent* last = std::ranges::max(deletes, {}, &KeyEvent::ret);
-  const auto is_beside_last = [&](const KeyEvent* one) {
-    return witnesses_.place_of(history_[one->id]) == witnesses_.place_of(history_[last->id]);
-  };
-  if (!last->ok() || !std::ranges::all_of(deletes, is_beside_last)) return std::nullopt;
-  const KeyEvent* write = write_after(*last, read);
-  return write == nullptr ? std::nullopt : std::optional(outlived(read, {write, last}, last));
+  for (const auto& [write, sightings] : writes_after_all(deletes, track_, history_, witnesses_)) {
+    // Both lists point into the track, in its order.
+    if (write->ret > read.call || !std::ranges::binary_search(binding_, write)) continue;
+    Finding finding = outlived(read, {write, write}, std::ranges::max(deletes, {}, &KeyEvent::ret));
+    for (const KeyEvent* sighting : sightings) finding.events.push_back(*sighting);
+    return finding;
+  }
+  return std::nullopt;
 }
 
 std::optional<Finding> ContestedRegister::judge(const KeyEvent& read) const {

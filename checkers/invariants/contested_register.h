@@ -1,37 +1,24 @@
 // Which value a key may end with if concurrent writes may win in any order.
 //
 // It is that of a write which may have happened, and which no acknowledged write had seen. A write
-// has seen the initial state, the value that its cas expected, and all that its node had
-// acknowledged or returned before the write began. A node that restarts may forget what it had only
-// returned. Real time alone orders nothing, so the rule holds for any clock.
+// has seen the initial state, the state that its cas expected, all that its node had acknowledged
+// or returned before the write began, and all that the acknowledged writes of those values had
+// seen. A node that restarts may forget what it had only returned. Real time alone orders nothing,
+// so the rule holds for any clock.
 //
 // In some stores a delete beats every concurrent write, so two deletes can undo each other's
-// successors. A key may therefore be absent unless one write had seen all of its deletes.
+// successors. A key may therefore be absent unless one write had seen all of its deletes
+// (seen_deletes.h).
 #pragma once
 
 #include <optional>
 #include <unordered_map>
 #include <vector>
 
-#include "checkers/claims/routing.h"
 #include "checkers/findings.h"
-#include "checkers/history/vocabulary.h"
+#include "checkers/invariants/witnesses.h"
 
 namespace assay {
-
-// What the keys of one history share.
-class Witnesses {
- public:
-  explicit Witnesses(const History& history);
-
-  // The node that served it, or its process in a history without nodes; null if it is not known.
-  Value place_of(const Operation& op) const;
-  bool may_forget_between(const Operation& read, const Operation& write) const;
-
- private:
-  const Routing routing_;
-  std::vector<FaultInterval> restarts_;
-};
 
 class ContestedRegister {
  public:
@@ -55,6 +42,7 @@ class ContestedRegister {
 
   const History& history_;
   const Witnesses& witnesses_;
+  const KeyTrack& track_;
   const Value initial_;
   bool has_unread_writer_ = false;
   Events binding_;  // the acknowledged writes that the final reads must know of

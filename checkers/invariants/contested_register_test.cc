@@ -116,12 +116,65 @@ bool can_end_with(const std::vector<SmallCall>& calls, int value) {
   return false;
 }
 
-// As in a map in which a delete removes every write that has not seen it.
+bool is_delete(const SmallCall& call) { return call.writes() && call.value == 0; }
+
+bool had_seen_delete(const std::vector<SmallCall>& calls, const SmallCall& write,
+                     const SmallCall& deletion);
+
+// Whether a value that the node had returned before the sighting had seen the delete.
+// NOLINTNEXTLINE(misc-no-recursion): each step goes to an earlier write
+bool was_replaced(const std::vector<SmallCall>& calls, const SmallCall& sighting,
+                  const SmallCall& deletion) {
+  for (const SmallCall& read : calls) {
+    if (read.f != "read" || read.type != "ok" || read.value == 0) continue;
+    if (read.node != sighting.node || read.end > sighting.begin) continue;
+    const auto is_source = [&](const SmallCall& one) {
+      return one.writes() && one.value == read.value;
+    };
+    if (std::ranges::count_if(calls, is_source) == 1 &&
+        had_seen_delete(calls, *std::ranges::find_if(calls, is_source), deletion))
+      return true;
+  }
+  return false;
+}
+
+// NOLINTNEXTLINE(misc-no-recursion): as above
+bool absence_shows(const std::vector<SmallCall>& calls, const SmallCall& sighting,
+                   const SmallCall& deletion) {
+  const auto is_earlier_value = [&](const SmallCall& one) {
+    return one.f == "read" && one.type == "ok" && one.value != 0 && one.node == sighting.node &&
+           one.end < sighting.begin;
+  };
+  for (const SmallCall& other : calls)
+    if (is_delete(other) && &other != &deletion && other.begin < sighting.end &&
+        !was_replaced(calls, sighting, other))
+      return false;
+  return deletion.end < sighting.end && std::ranges::any_of(calls, is_earlier_value);
+}
+
+// NOLINTNEXTLINE(misc-no-recursion): as above
+bool had_seen_delete(const std::vector<SmallCall>& calls, const SmallCall& write,
+                     const SmallCall& deletion) {
+  if (write.type != "ok" || deletion.type != "ok") return false;
+  if (had_seen(calls, write, deletion)) return true;
+  if (write.f == "cas" && write.expected == 0 && absence_shows(calls, write, deletion)) return true;
+  for (const SmallCall& one : calls) {
+    if (one.begin >= write.begin || one.type != "ok" || is_delete(one)) continue;
+    if (one.writes() ? had_seen(calls, write, one) && had_seen_delete(calls, one, deletion)
+                     : one.value == 0 && one.node == write.node && one.end < write.begin &&
+                           absence_shows(calls, one, deletion))
+      return true;
+  }
+  return false;
+}
+
+// As in a map in which a delete removes every write that has not seen it. That allows an absence
+// wherever some order does.
 bool can_deletes_win(const std::vector<SmallCall>& calls) {
   return std::ranges::all_of(calls, [&](const SmallCall& write) {
     return !write.writes() || write.type != "ok" ||
            std::ranges::any_of(calls, [&](const SmallCall& one) {
-             return one.writes() && one.value == 0 && !had_seen(calls, write, one);
+             return is_delete(one) && (is_delete(write) || !had_seen_delete(calls, write, one));
            });
   });
 }
@@ -168,7 +221,7 @@ TEST(ContestedRegister, AgreesWithBruteForce) {
     const std::vector<SmallCall> calls = draw_calls(rng);
     const int last = rng.chance(1, 8) ? 0 : calls[rng.below(calls.size())].value;
     const std::string script = script_of(calls) + ends_with(text_of(last));
-    const bool is_possible = can_end_with(calls, last) || (last == 0 && can_deletes_win(calls));
+    const bool is_possible = last == 0 ? can_deletes_win(calls) : can_end_with(calls, last);
     valid += is_possible;
     ASSERT_EQ(outcome(script).empty(), is_possible) << "seed " << seed << "\n" << script;
   }
