@@ -1,7 +1,7 @@
 #include "checkers/invariants/bank_balances.h"
 
 #include <algorithm>
-#include <map>
+#include <span>
 
 #include "checkers/base/formatting.h"
 #include "checkers/claims/claimed.h"
@@ -10,6 +10,7 @@
 #include "checkers/formats/independent_keys.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/invariants/optional_transfers.h"
 #include "checkers/invariants/stock_claims.h"
 
 namespace assay {
@@ -19,97 +20,59 @@ namespace {
 struct Transfer {
   Operation op;
   std::string_view from, to;
-  __int128 amount;  // not negative
+  Money amount;
 };
 
-struct Account {
-  __int128 low = 0, high = 0;  // what the transfers allow
-  int64_t read = 0;
+enum class ReadAge : uint8_t { kCurrent, kAny };
 
-  bool fits() const { return low <= read && read <= high; }
-};
-using Accounts = std::map<std::string_view, Account>;
-
-// Whether some subset of `open`, which the bounds include, gives the balances that were read. The
-// problem is NP-complete, so the answer is also yes once the steps are used up.
-// NOLINTNEXTLINE(misc-no-recursion): the steps bound the depth
-bool some_subset_fits(std::span<const Transfer> open, Accounts& accounts, int& steps) {
-  if (open.empty() || --steps < 0) return true;
-  const Transfer& transfer = open.front();
-  Account &from = accounts[transfer.from], &to = accounts[transfer.to];
-  for (const bool applied : {false, true}) {
-    Account &poorer = applied ? from : to, &richer = applied ? to : from;
-    poorer.high -= transfer.amount;
-    richer.low += transfer.amount;
-    if (from.fits() && to.fits() && some_subset_fits(open.subspan(1), accounts, steps)) return true;
-    poorer.high += transfer.amount;
-    richer.low -= transfer.amount;
-  }
-  return false;
-}
-
+// Takes the reads of one key in the order of their invocations.
 class Books {
  public:
-  Books(const History& history, const linearizable::KeyGroup& key) {
+  Books(const History& history, const linearizable::KeyGroup& key, ReadAge age,
+        const Budget& budget)
+      : age_(age), budget_(budget) {
     for (const uint32_t id : key.ids) {
       const Operation op = history[id];
       if (op.f() == f::read) continue;
       any_failed_ |= op.type() == OpType::kFail;
       if (op.type() == OpType::kFail) continue;
       const Value value = op.argument();
-      const auto from = key_named(value["from"]).text(), to = key_named(value["to"]).text();
-      const __int128 amount = value.int_or("amount", 0);
-      transfers_.push_back(amount < 0 ? Transfer{op, to, from, -amount}
-                                      : Transfer{op, from, to, amount});
+      transfers_.push_back({op, key_named(value["from"]).text(), key_named(value["to"]).text(),
+                            value.int_or("amount", 0)});
     }
   }
 
-  // Takes the reads in the order of their invocations.
-  std::optional<Finding> check(const Operation& read) {
+  BalanceCheck check(const Operation& read) {
     advance_to(read);
-    const std::string why = contradiction(read);
-    if (why.empty()) return std::nullopt;
-    Finding finding{
-        .anomaly = "wrong balance",
-        .headline = fmt::format("{} read {:.80}, but {}", who(read), read.result().to_json(), why),
-        .assumes_failures = any_failed_};
-    if (last_settled_) finding.operations.push_back(*last_settled_);
-    finding.operations.push_back(static_cast<uint32_t>(read.id()));
-    return finding;
-  }
-
-  // A stale read may lack any transfer, so only the bounds hold.
-  std::optional<Finding> check_stale(const Operation& read) {
-    for (; begun_ < transfers_.size() &&
-           transfers_[begun_].op.invoke_position() < read.return_position();
-         ++begun_) {
-      bounds_[transfers_[begun_].from].low -= transfers_[begun_].amount;
-      bounds_[transfers_[begun_].to].high += transfers_[begun_].amount;
-    }
-    const Value result = read.result();
-    if (!result.is_object()) return std::nullopt;
-    for (const auto& [name, balance] : result.as_object()) {
-      Account& account = bounds_[name.text()];
-      account.read = balance.is_int() ? balance.as_int() : 0;
-      if (!account.fits())
-        return Finding{.anomaly = "wrong balance",
-                       .headline = fmt::format(
-                           "{} read {:.80}, but the transfers allow account {} only {} to {}",
-                           who(read), result.to_json(), name.text(), account.low, account.high),
-                       .operations = {static_cast<uint32_t>(read.id())},
-                       .assumes_failures = any_failed_};
-    }
-    return std::nullopt;
+    const OptionalTransfers open = open_during(read);
+    const Balances gains = gains_in(read);
+    for (const auto& [name, gain] : gains)
+      if (const auto [least, most] = open.bounds_of(name); gain < least || gain > most)
+        return wrong(
+            read,
+            fmt::format("the transfers leave account {} with {}{}", name, settled_[name] + least,
+                        least < most ? fmt::format(" to {}", settled_[name] + most) : ""));
+    const SubsetAnswer subset = open.find_subset(gains, budget_);
+    if (subset != SubsetAnswer::kNone)
+      return {.undecided_reads = subset == SubsetAnswer::kUndecided ? 1U : 0U};
+    return wrong(read, fmt::format("no choice of the {}transfers gives these balances",
+                                   age_ == ReadAge::kCurrent ? "unknown and concurrent " : ""));
   }
 
  private:
   void advance_to(const Operation& read) {
-    while (begun_ < transfers_.size() &&
-           transfers_[begun_].op.invoke_position() < read.return_position())
-      unsettled_.push_back(transfers_[begun_++]);
+    for (; begun_ < transfers_.size() &&
+           transfers_[begun_].op.invoke_position() < read.invoke_position();
+         ++begun_) {
+      const Transfer& one = transfers_[begun_];
+      if (one.op.type() == OpType::kOk && age_ == ReadAge::kCurrent) {
+        unsettled_.push_back(one);
+      } else {
+        always_open_.add(one.from, one.to, one.amount);
+      }
+    }
     std::erase_if(unsettled_, [&](const Transfer& one) {
-      if (one.op.type() != OpType::kOk || one.op.return_position() > read.invoke_position())
-        return false;
+      if (one.op.return_position() > read.invoke_position()) return false;
       settled_[one.from] -= one.amount;
       settled_[one.to] += one.amount;
       last_settled_ = static_cast<uint32_t>(one.op.id());
@@ -117,37 +80,77 @@ class Books {
     });
   }
 
-  std::string contradiction(const Operation& read) const {
-    constexpr int kStepsMax = 2000;
-    Accounts accounts;
-    for (const auto& [name, balance] : settled_) accounts[name] = {balance, balance};
-    std::vector<Transfer> open;
-    for (const Transfer& one : unsettled_) {
+  OptionalTransfers open_during(const Operation& read) const {
+    OptionalTransfers open = always_open_;
+    for (const Transfer& one : unsettled_) open.add(one.from, one.to, one.amount);
+    for (const Transfer& one : std::span(transfers_).subspan(begun_)) {
       if (one.op.invoke_position() > read.return_position()) break;
-      accounts[one.from].low -= one.amount;
-      accounts[one.to].high += one.amount;
-      open.push_back(one);
+      open.add(one.from, one.to, one.amount);
     }
-    if (const Value result = read.result(); result.is_object())
-      for (const auto& [name, balance] : result.as_object())
-        if (balance.is_int()) accounts[name.text()].read = balance.as_int();
-    for (const auto& [name, account] : accounts)
-      if (!account.fits())
-        return fmt::format("the transfers leave account {} with {}{}", name, account.low,
-                           account.low < account.high ? fmt::format(" to {}", account.high) : "");
-    int steps = kStepsMax;
-    return some_subset_fits(open, accounts, steps)
-               ? ""
-               : "no choice of the unknown and concurrent transfers gives these balances";
+    return open;
   }
 
+  // What the open transfers must have brought each account.
+  Balances gains_in(const Operation& read) const {
+    Balances gains;
+    for (const auto& [name, balance] : settled_) gains[name] = -balance;
+    if (const Value result = read.result(); result.is_object())
+      for (const auto& [name, balance] : result.as_object())
+        if (balance.is_int()) gains[name.text()] += balance.as_int();
+    return gains;
+  }
+
+  BalanceCheck wrong(const Operation& read, const std::string& why) const {
+    Finding finding{
+        .anomaly = "wrong balance",
+        .headline = fmt::format("{} read {:.80}, but {}", who(read), read.result().to_json(), why),
+        .assumes_failures = any_failed_};
+    if (last_settled_) finding.operations.push_back(*last_settled_);
+    finding.operations.push_back(static_cast<uint32_t>(read.id()));
+    return {std::move(finding)};
+  }
+
+  const ReadAge age_;
+  const Budget& budget_;
   std::vector<Transfer> transfers_, unsettled_;  // by invocation
   size_t begun_ = 0;
-  Accounts bounds_;
-  std::map<std::string_view, __int128> settled_;
+  OptionalTransfers always_open_;
+  Balances settled_;
   std::optional<uint32_t> last_settled_;
   bool any_failed_ = false;
 };
+
+// After one undecided read the key cannot pass, but a later read may still refute it.
+BalanceCheck check_every_read(const History& history, const linearizable::KeyGroup& key,
+                              ReadAge age, const Budget& budget) {
+  Books books(history, key, age, budget);
+  BalanceCheck all;
+  for (const uint32_t id : key.ids) {
+    if (!is_observation(history, history[id])) continue;
+    BalanceCheck one =
+        budget.exhausted() ? BalanceCheck{.undecided_reads = 1} : books.check(history[id]);
+    if (one.wrong) return one;
+    all.undecided_reads += one.undecided_reads;
+  }
+  return all;
+}
+
+BalanceCheck check_some_final_read(const History& history, const linearizable::KeyGroup& key,
+                                   const Budget& budget) {
+  Books books(history, key, ReadAge::kCurrent, budget);
+  BalanceCheck all;
+  for (const uint32_t id : key.ids) {
+    if (!is_observation(history, history[id]) || !is_marked_final(history[id])) continue;
+    BalanceCheck one = books.check(history[id]);
+    if (!one.wrong && one.undecided_reads == 0) return {};
+    all = {std::move(one.wrong), all.undecided_reads + one.undecided_reads};
+  }
+  if (all.undecided_reads > 0) return {.undecided_reads = all.undecided_reads};
+  // A node that the run no longer asked, or asked in vain, may have the transfers.
+  return all.wrong && ended_early(history).empty() && !may_lack_a_final_copy(history)
+             ? all
+             : BalanceCheck();
+}
 
 }  // namespace
 }  // namespace bank_balances
@@ -167,28 +170,19 @@ CurrentBalances current_balances(const History& history) {
                                                        : CurrentBalances::kSomeFinalRead;
 }
 
-std::optional<Finding> wrong_balances(const History& history, const linearizable::KeyGroup& key,
-                                      CurrentBalances current) {
-  if (current != CurrentBalances::kUnknownStart && current != CurrentBalances::kEveryRead &&
-      names_workload(history.header())) {
-    bank_balances::Books books(history, key);
-    for (const uint32_t id : key.ids)
-      if (is_observation(history, history[id]))
-        if (auto found = books.check_stale(history[id])) return found;
-  }
-  if (current < CurrentBalances::kSomeFinalRead) return std::nullopt;
-  const bool every_read = current == CurrentBalances::kEveryRead;
-  bank_balances::Books books(history, key);
-  std::optional<Finding> wrong;
-  for (const uint32_t id : key.ids) {
-    const Operation read = history[id];
-    if (!is_observation(history, read) || !(every_read || is_marked_final(read))) continue;
-    wrong = books.check(read);
-    if (every_read ? wrong.has_value() : !wrong) return wrong;
-  }
-  // A node that the run no longer asked, or asked in vain, may have the transfers.
-  return wrong && ended_early(history).empty() && !may_lack_a_final_copy(history) ? wrong
-                                                                                  : std::nullopt;
+BalanceCheck check_balances(const History& history, const linearizable::KeyGroup& key,
+                            CurrentBalances current, const Budget& budget) {
+  using bank_balances::ReadAge;
+  if (current == CurrentBalances::kUnknownStart) return {};
+  if (current == CurrentBalances::kEveryRead)
+    return bank_balances::check_every_read(history, key, ReadAge::kCurrent, budget);
+  BalanceCheck old;
+  if (names_workload(history.header()))
+    old = bank_balances::check_every_read(history, key, ReadAge::kAny, budget);
+  if (old.wrong || current == CurrentBalances::kMayBeLost) return old;
+  BalanceCheck last = bank_balances::check_some_final_read(history, key, budget);
+  last.undecided_reads = std::max(last.undecided_reads, old.undecided_reads);
+  return last;
 }
 
 }  // namespace assay

@@ -1,5 +1,6 @@
 // In the stock bank every account starts at 0, so its balances must follow from the transfers: all
 // that were acknowledged before a read began, and any subset of the concurrent and unknown ones.
+// A read that may be old has any subset of those that have begun.
 #pragma once
 
 #include <optional>
@@ -17,7 +18,11 @@ enum class CurrentBalances : uint8_t {
 };
 CurrentBalances current_balances(const History& history);
 
-std::optional<Finding> wrong_balances(const History& history, const linearizable::KeyGroup& key,
-                                      CurrentBalances current);
+struct BalanceCheck {
+  std::optional<Finding> wrong;
+  size_t undecided_reads = 0;  // for which the search for a subset gave up
+};
+BalanceCheck check_balances(const History& history, const linearizable::KeyGroup& key,
+                            CurrentBalances current, const Budget& budget);
 
 }  // namespace assay

@@ -9,6 +9,7 @@
 #include "checkers/formats/independent_keys.h"
 #include "checkers/invariants/bank_balances.h"
 #include "checkers/invariants/invariant_model.h"
+#include "checkers/words.h"
 
 namespace assay {
 namespace {
@@ -113,6 +114,7 @@ Result<void> transfers_fit(const History& history) {
 
 Verdict check_transfers(const History& history, const Budget& budget) {
   bool compares_totals = true;
+  size_t undecided_reads = 0;
   const CurrentBalances current = current_balances(history);
   const char* holds = current < CurrentBalances::kSomeFinalRead
                           ? "the balances always had the same total"
@@ -123,16 +125,27 @@ Verdict check_transfers(const History& history, const Budget& budget) {
                         const Ledger ledger(history, key);
                         for (const Operation& read : ledger.reads)
                           if (!violation) violation = ledger.check(read);
-                        if (!violation) violation = wrong_balances(history, key, current);
+                        if (!violation) {
+                          BalanceCheck balances = check_balances(history, key, current, budget);
+                          violation = std::move(balances.wrong);
+                          undecided_reads += balances.undecided_reads;
+                        }
                         compares_totals = compares_totals && ledger.compares_totals();
                         return violation || ledger.has_accounts() ? ledger.reads.size() : 0;
                       });
+  if (undecided_reads > 0)
+    verdict.add({.name = "balances",
+                 .safety = Safety::kUnknown,
+                 .reason = fmt::format("the search for the transfers that explain {} gave up",
+                                       counted(undecided_reads, "read", "reads")),
+                 .facts = {{std::string(fact::kRemedy),
+                            "fewer transfers on each key: a lower `--ops-per-key`"}}});
   if (!history.header().raw["total"].is_int())
     verdict.facts.emplace_back(
         fact::kConvention, "the total is the one that most reads have; `--total-amount` sets it");
   if (current == CurrentBalances::kMayBeLost)
     verdict.facts.emplace_back(fact::kNotClaimed,
-                               "durability under this run's faults: only the total is checked");
+                               "durability under this run's faults: a read may lack any transfer");
   if (!compares_totals)
     verdict.facts.emplace_back(fact::kNotTested,
                                "the total: a single read is compared with nothing");

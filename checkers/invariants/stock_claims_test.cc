@@ -9,18 +9,21 @@ namespace {
 
 const char* const kStale = R"("read":"stale")";
 const char* const kSequential = R"("read":"sequential")";
+const char* const kOfAssay = R"(,"workload":"bank","rules":8)";
 const char* const kFinal = "final?=true";
 
 struct Stock {
   const char *checker, *model;
 
-  bool fails(const std::string& script, const char* claims = "") const {
+  Safety safety(const std::string& script, const char* claims = "", const char* more = "") const {
     const std::string header =
         fmt::format(R"({{"model":"{}","total":0,"negative_balances":true,"own_workload":{{}},)"
-                    R"("claims":{{{}}}}})",
-                    model, claims);
-    return testing_verdicts::judged_by(*find_checker(checker), script, header).safety ==
-           Safety::kInvalid;
+                    R"("claims":{{{}}}{}}})",
+                    model, claims, more);
+    return testing_verdicts::judged_by(*find_checker(checker), script, header).safety;
+  }
+  bool fails(const std::string& script, const char* claims = "") const {
+    return safety(script, claims) == Safety::kInvalid;
   }
 };
 constexpr Stock kBank{"bank", "bank"}, kSet{"set-elements", "set-full"},
@@ -47,6 +50,31 @@ TEST(StockBank, BalancesFollowFromTheAcknowledgedAndAnyUnknownTransfers) {
     EXPECT_EQ(kBank.fails(all + moved(sum)), sum != 1 && sum != 3 && sum != 6 && sum != 8) << sum;
   EXPECT_TRUE(kBank.fails(moved(1) + transfer(1)));
   EXPECT_FALSE(kBank.fails("0 invoke read k\n" + transfer(1) + "0 ok read k {}\n"));
+}
+
+TEST(StockBank, ManyUnknownTransfersExcuseNoImpossibleBalance) {
+  std::string even;
+  for (int i = 1; i <= 60; ++i) even += transfer(2 * i, "info");
+  EXPECT_EQ(kBank.safety(even + moved(1000)), Safety::kValid);
+  EXPECT_EQ(kBank.safety(even + moved(1001)), Safety::kInvalid);
+}
+
+TEST(StockBank, IsUnknownIfTheSearchGivesUp) {
+  std::string powers;
+  for (int i = 1; i <= 20; ++i) powers += transfer(1 << i, "info");
+  const std::string script = powers + moved(1'000'001, kFinal);
+  EXPECT_EQ(kBank.safety(script), Safety::kUnknown);
+  EXPECT_EQ(kBank.safety(script, kStale), Safety::kUnknown);
+  EXPECT_EQ(kBank.safety(script + moved(1 << 22)), Safety::kInvalid);
+}
+
+TEST(StockBank, AnOldReadHasWholeTransfers) {
+  for (int sum = 0; sum < 9; ++sum) {
+    const std::string script = transfer(2) + transfer(5) + moved(sum) + moved(7, kFinal);
+    EXPECT_EQ(kBank.safety(script, kStale, kOfAssay) == Safety::kValid,
+              sum == 0 || sum == 2 || sum == 5 || sum == 7)
+        << sum;
+  }
 }
 
 TEST(StockBank, NeedsOnlyOneRightFinalReadWhereReadsMayBeOld) {
