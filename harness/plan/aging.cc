@@ -42,6 +42,14 @@ bool needs_own_store(const Plan& plan) {
                              [](Symbol op) { return is_api_call(op) || op == f::watch; });
 }
 
+bool sets_one_key(Symbol op) { return op == f::write || op == f::cas || op == f::delete_; }
+
+bool has_only_plain_changes(const Plan& plan) {
+  return !plan.own_workload && std::ranges::all_of(plan.load->ops(), [](Symbol op) {
+    return sets_one_key(op) || op == f::read || op == f::list || op == f::compact;
+  });
+}
+
 Result<void> plan_aging(Plan& plan) {
   const TestSpec& spec = plan.spec;
   FillPlan& fill = plan.fill;

@@ -13,6 +13,10 @@ Result<void> plan_aging(Plan& plan);
 // Whether its checker accounts for every revision of the store, or its steps for every request.
 bool needs_own_store(const Plan& plan);
 
+bool sets_one_key(Symbol op);
+// After plan_load(). Otherwise the fill's ledger would miss some changes of the workload's keys.
+bool has_only_plain_changes(const Plan& plan);
+
 // A moment of the run's workload without faults, and the final audit. `number` counts the restores.
 Result<Plan> plan_restored_segment(const Plan& run, int number, Nanos now);
 

@@ -9,6 +9,7 @@
 #include "checkers/history/fill_records.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
+#include "harness/plan/aging.h"
 #include "nemesis/selection.h"
 
 namespace assay {
@@ -115,6 +116,9 @@ void note_what_nobody_asks_for(Plan& plan) {
 void note_limits(Plan& plan) {
   note_what_is_not_claimed(plan);
   note_what_is_not_tested(plan);
+  if (!plan.fill.backups.empty() && !has_only_plain_changes(plan))
+    plan.not_tested.emplace_back(
+        "this workload's keys in a restored backup: only write, cas and delete are followed");
   if (plan.stock_calls == StockCalls::kOnCompareAndSet)
     plan.not_tested.emplace_back(
         "the store's own calls for this workload: it is built on read and cas");

@@ -70,6 +70,10 @@ const AgedCase kQuickAgedCases[] = {
 const AgedCase kSlowAgedCases[] = {
     {"None", "--time-limit=2s --nemesis=backup", 0,
      "holds the preloaded keys and accepts writes.*Verdict: VALID[.]"},
+    {"BackupCutsLargeValues",
+     "--time-limit=2s --nemesis=backup --workload=churn --vary-values "
+     "--set=s.flaw=backup-cuts-values",
+     1, "restore/backup/unwritten"},
     {"ImportSticks", "--time-limit=2s --nemesis=kill --fill=512 --set=s.flaw=import-stuck", 3,
      "served no load.*failed requests: .*load"},
     {"RestoredStoreCreatesNoKey",

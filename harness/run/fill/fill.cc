@@ -25,7 +25,7 @@ Fill::Fill(Site site)
 
 int64_t Fill::keys() {
   int64_t keys = store_.ledger().written_keys();
-  for (FillKey place = 0; place < kFirstFillKey; ++place)
+  for (FillKey place = 0; place < store_.adopted_end(); ++place)
     keys -= store_.ledger()[place].acknowledged != kNever;
   return keys;
 }
@@ -184,9 +184,9 @@ std::vector<int> Fill::running_nodes() const {
   return nodes;
 }
 
-// Of these blocks, and of the workloads' keys.
+// Of these blocks, and of the sample of the workloads' keys.
 SweepRequest Fill::sweep_request(std::vector<FillKey> blocks) {
-  for (FillKey block = 0; block < kFirstFillKey; block += kFillBlock) blocks.push_back(block);
+  for (FillKey block = 0; block < kSampledPlaces; block += kFillBlock) blocks.push_back(block);
   return {.blocks = std::move(blocks),
           .nodes = running_nodes(),
           .read_time =
@@ -204,6 +204,8 @@ SweepRequest Fill::sweep_request(std::vector<FillKey> blocks) {
 SweepRequest Fill::whole_sweep() {
   std::vector<FillKey> blocks;
   for (FillKey block = kFirstFillKey; block < store_.ledger().size(); block += kFillBlock)
+    blocks.push_back(block);
+  for (FillKey block = kSampledPlaces; block < store_.adopted_end(); block += kFillBlock)
     blocks.push_back(block);
   SweepRequest request = sweep_request(std::move(blocks));
   if (const TestSpec& spec = plan_.spec; !spec.measure)
@@ -226,7 +228,10 @@ void Fill::sweep(const Done& done) {
   if (!store_.clients().is_idle()) return store_.after(kFillRetryPause, [=, this] { sweep(done); });
   note_size();
   if (segment_->kind == SegmentKind::kRestored) return done();  // it has just been read
-  if (segment_->kind == SegmentKind::kLast) return sweep_sources(whole_sweep(), 0, false, done);
+  if (segment_->kind == SegmentKind::kLast) {
+    workload_keys_.drop_unreadable_key();
+    return sweep_sources(whole_sweep(), 0, false, done);
+  }
   std::vector<FillKey> blocks;
   for (FillKey count = 0; count < std::min(store_.size(), kKeysPerSegment); count += kFillBlock)
     blocks.push_back(kFirstFillKey +
@@ -275,6 +280,8 @@ void Fill::restore(const Restorer& restorer, const Callback<void>& done) {
         {FactKind::kCopy, "a backup was not restored, because a fault was not healed"});
     return done({});
   }
+  if (const std::string gap = workload_keys_.left_out(); !gap.empty())
+    site_.observer.note_unchecked({FactKind::kCopy, "restored backups were not asked for " + gap});
   site_.recorder.hold();
   const RestoreSite site{store_,
                          *site_.cluster,

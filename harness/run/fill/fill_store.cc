@@ -30,7 +30,7 @@ FillStore::FillStore(Loop& loop, const ClusterPlan& plan, Recorder& recorder)
       // The padding leaves room for a longer number than these.
       padding_(plan.fill.value_bytes + 12, Rng(plan.seed).stream("fill")),
       clients_(std::make_unique<FillClients>(loop, plan, sessions_)),
-      adopted_(kFirstFillKey),
+      adopted_(kSampledPlaces),
       rests_until_(plan.client_nodes.size()) {
   ledger_.add_keys(kFirstFillKey);
 }
@@ -54,8 +54,9 @@ void FillStore::reconnect() {
   if (stopped_) clients_->stop();
 }
 
-void FillStore::adopt(FillKey place, Symbol key) {
-  adopted_[place] = {key};
+void FillStore::adopt(FillKey place, Symbol key, KeySize size) {
+  if (place >= adopted_end()) adopted_.resize(place + 1);
+  adopted_[place] = {key, size};
   ledger_.begin_anew(place);
 }
 
@@ -67,7 +68,7 @@ FillVersion FillStore::version_of(FillKey place, const Value& stored) {
 }
 
 std::string FillStore::key_name(FillKey key) const {
-  if (key < kFirstFillKey) return std::string(adopted_[key].name.text());
+  if (key < kFirstFillKey) return key < adopted_end() ? std::string(adopted_[key].name.text()) : "";
   return fmt::format("{}{:02}", block_prefix(key), key % kFillBlock);
 }
 

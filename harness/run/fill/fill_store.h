@@ -12,8 +12,9 @@
 namespace assay {
 
 inline constexpr FillKey kFillBlock = 64;  // keys under one prefix
-// The places before it are for keys that a workload has written (workload_keys.h).
-inline constexpr FillKey kFirstFillKey = 8 * kFillBlock;
+// The places before kFirstFillKey are for keys that a workload has written (workload_keys.h): first
+// a sample of each segment, and then all other keys of the last one.
+inline constexpr FillKey kSampledPlaces = 8 * kFillBlock, kFirstFillKey = 1024 * kFillBlock;
 inline constexpr Nanos kFillRetryPause = milliseconds(100);
 
 struct FillRange {
@@ -48,6 +49,8 @@ struct FillAnswer {
 
 enum class FillChange : uint8_t { kWrite, kDelete, kCas, kTransaction };
 
+enum class KeySize : uint8_t { kOrdinary, kLarge };  // of its values
+
 class FillStore {
  public:
   using Done = std::function<void(const FillAnswer&)>;
@@ -74,7 +77,12 @@ class FillStore {
   Nanos patience(Nanos timeout) const { return std::min(timeout, patience_); }
   void reconnect();  // while no request is open
 
-  void adopt(FillKey place, Symbol key);
+  void adopt(FillKey place, Symbol key, KeySize size);
+  FillKey adopted_end() const { return static_cast<FillKey>(adopted_.size()); }
+  // The largest values might not be listed within the timeout.
+  bool can_list(FillKey key) const {
+    return key >= adopted_end() || adopted_[key].size == KeySize::kOrdinary;
+  }
   FillVersion version_of(FillKey place, const Value& stored);  // of such a key; new if the value is
 
   // Each is one request, unless it reads an index of values. A change must not overlap another
@@ -102,6 +110,7 @@ class FillStore {
  private:
   struct AdoptedKey {
     Symbol name;
+    KeySize size = KeySize::kOrdinary;
     std::unordered_map<Value, FillVersion, ValueHasher> versions;
   };
 

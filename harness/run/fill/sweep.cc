@@ -92,6 +92,7 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
   bool should_ask(const Pass& pass, FillKey key) const {
     if (pass.source.gets_block_of(key)) return true;
     if (store_.ledger()[key].issued == 0 || is_optional(pass)) return false;
+    if (pass.source.lists && !store_.can_list(key)) return false;
     return must_read(key) || (store_.now() - pass.began < request_.read_time &&
                               !(answered_[0][key] && seen_[pass.source.node][key]));
   }
@@ -263,6 +264,7 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
     for (const FillKey block : request_.blocks)
       for (FillKey key = block; key < block + kFillBlock; ++key) {
         if (store_.ledger()[key].acknowledged == kNever) continue;
+        if (request_.view != nullptr && !store_.can_list(key)) continue;
         ++(key < kFirstFillKey ? of_workloads : keys);
         singly += answered_[0][key];
         everywhere +=
@@ -328,7 +330,7 @@ void sweep_fill(FillStore& store, SweepRequest request, std::function<void(CopyC
   if (request.view != nullptr && request.view->by_value)
     std::erase_if(request.blocks,
                   [stride = request.blocks.size() / kLookedUpBlocks + 1](FillKey block) {
-                    return block >= kFirstFillKey && block / kFillBlock % stride != 0;
+                    return block >= kSampledPlaces && block / kFillBlock % stride != 0;
                   });
   const auto sweep = std::make_shared<FillSweep>(store, std::move(request), std::move(done));
   store.on_stop([sweep] { sweep->stop(); });

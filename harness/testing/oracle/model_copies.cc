@@ -1,11 +1,15 @@
 #include "harness/testing/oracle/model_copies.h"
 
+#include <algorithm>
+#include <ranges>
+
 #include "checkers/history/fill_records.h"
 
 namespace assay::oracle {
 namespace {
 
 constexpr Nanos kColdAfter = seconds(8);
+constexpr size_t kEarlyKeys = 100;
 
 Value version_at(const std::map<Nanos, Value>& versions, Nanos time) {
   const auto later = versions.upper_bound(time);
@@ -22,6 +26,7 @@ void ModelCopies::commit(const Op& op) {
       commit({.f = f::write, .key = step.as_array()[1].as_symbol(), .value = step.as_array()[2]});
   if (op.f != f::write && op.f != f::cas && op.f != f::delete_) return;
   const std::string key(op.key.text());
+  if (!is_of_fill(key) && !keys_.contains(key)) workload_keys_.push_back(key);
   Value& value = keys_[key][loop_.now()] = op.f == f::write ? op.value : Value();
   swapped_.erase(key);
   if (op.f != f::cas) return;
@@ -69,10 +74,13 @@ void ModelCopies::back_up(int number) {
   const auto any_time = [this] {
     return loop_.now() - design_.backup_lag - Nanos{rng_.between(0, design_.backup_time.count)};
   };
-  const auto is_left_out = [this](const std::string& key) {
+  // Of a workload with many keys, the flaw spares the first ones.
+  const size_t spared = workload_keys_.size() > kEarlyKeys ? kEarlyKeys : 0;
+  const auto is_left_out = [&](const std::string& key) {
     return design_.flaw == CopyBug::kBackupIsEmpty ||
            (design_.flaw == CopyBug::kBackupSkipsCas && swapped_.contains(key)) ||
-           (design_.flaw == CopyBug::kBackupSkipsWorkload && !is_of_fill(key));
+           (design_.flaw == CopyBug::kBackupSkipsWorkload &&
+            std::ranges::count(workload_keys_ | std::views::drop(spared), key) > 0);
   };
   has_forgotten_ |= has_final_reads_ && design_.flaw == CopyBug::kLastActionForgets;
   const Nanos instant = any_time();
@@ -86,6 +94,7 @@ void ModelCopies::back_up(int number) {
 
 std::vector<Op> ModelCopies::restore(int number) {
   keys_.clear();
+  workload_keys_.clear();
   is_restored_ = true;
   return backups_[number];
 }

@@ -36,6 +36,7 @@ class ModelCopies {
   Loop& loop_;
   Rng rng_;
   std::map<std::string, Versions, std::less<>> keys_;
+  std::vector<std::string> workload_keys_;  // oldest first
   std::map<int, std::vector<Op>> backups_;
   std::set<std::string> swapped_;  // by their last change
   bool has_final_reads_ = false, has_forgotten_ = false, is_restored_ = false;
