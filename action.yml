@@ -11,7 +11,7 @@ inputs:
     description: A built-in profile, or the path of a custom one.
     default: quick
   arguments:
-    description: Further arguments of `assay certify`, separated by white space.
+    description: Further arguments of `assay certify`, separated by white space, such as `--allow-untested power-loss`.
     default: ""
   packages:
     description: Further packages that the store and its client need.
@@ -22,6 +22,9 @@ inputs:
   state:
     description: A name under which the cache keeps what earlier runs covered and found. By default nothing is kept.
     default: ""
+  upload-node-data:
+    description: With "true", the artifact also has the nodes' data and files, which may hold credentials.
+    default: "false"
 outputs:
   exit-code:
     description: The exit code of `assay certify`.
@@ -57,11 +60,18 @@ runs:
       with:
         path: .assay-state.json
         key: assay-${{ inputs.state }}-state-${{ github.run_id }}-${{ github.run_attempt }}
-    - if: always() && steps.certify.outputs.folder != ''
+    # A step of its own, so that a cancelled suite is uploaded too.
+    - id: select
+      if: always() && steps.certify.outputs.folder != ''
+      shell: bash
+      run: '"$GITHUB_ACTION_PATH/.ci/action_upload.sh" "$FOLDER"'
+      env:
+        FOLDER: ${{ steps.certify.outputs.folder }}
+        INPUT_UPLOAD_NODE_DATA: ${{ inputs.upload-node-data }}
+    - if: always() && steps.select.outputs.upload != ''
       uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f  # v6.0.0
       with:
         name: ${{ inputs.artifact }}
         path: |
-          ${{ steps.certify.outputs.folder }}
-          !${{ steps.certify.outputs.folder }}/**/latest
-          !${{ steps.certify.outputs.folder }}/**/nodes/*/data
+          ${{ steps.select.outputs.upload }}
+          !${{ steps.select.outputs.upload }}/**/latest

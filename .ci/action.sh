@@ -40,10 +40,10 @@ export DOCKER_CONFIG="${DOCKER_CONFIG:-$HOME/.docker}"
 for login in "${XDG_RUNTIME_DIR:-/nonexistent}/containers" "/run/containers/$(id -u)" "$HOME/.config/containers"; do
   [ ! -f "$login/auth.json" ] || export REGISTRY_AUTH_FILE="${REGISTRY_AUTH_FILE:-$login/auth.json}"
 done
-# sudo-rs keeps only the variables that are named.
-kept=$(awk 'BEGIN { for (name in ENVIRON) if (name ~ /^[A-Za-z_][A-Za-z0-9_]*$/ && name != "HOME") print name }' | paste -sd, -)
-# shellcheck disable=SC2086
-sudo --preserve-env="$kept" env "PATH=$PATH" assay certify --target "$INPUT_TARGET" --profile "$INPUT_PROFILE" \
+# The variables go through standard input, because sudo cannot keep those such as LD_LIBRARY_PATH.
+# shellcheck disable=SC2016,SC2086
+(unset HOME && export -p) | sudo sh -c 'eval "$(cat)"; exec "$@"' sh \
+  assay certify --target "$INPUT_TARGET" --profile "$INPUT_PROFILE" \
   --out "$work/results" ${INPUT_STATE:+--state .assay-state.json} $INPUT_ARGUMENTS || code=$?
 echo "exit-code=$code" >>"$GITHUB_OUTPUT"
 if [ -d "$work/results" ]; then

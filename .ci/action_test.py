@@ -10,9 +10,10 @@ from pathlib import Path
 MOCKS = {
     "curl": 'cp "$4" "$3"',
     "dpkg": "echo amd64",
-    "sudo": 'for word in "$@"; do case $word in *.deb) cat "$word" ;; esac; done\n'
-            'case $1 in --preserve-env=*)\n'
-            '  env | grep -E "^($(echo "${1#*=}" | tr , "|"))=" >"$HOME/kept" ;; esac',
+    # Like the real one, it passes on no variable that the loader removes.
+    "sudo": 'for word in "$@"; do case $word in *.deb) cat "$word" && exit ;; esac; done\n'
+            'case $1 in apt-get) ;; *) exec env -i "HOME=$HOME/root" "$@" ;; esac',
+    "assay": 'env >"$RUNNER_TEMP/kept"',
 }
 
 
@@ -43,7 +44,8 @@ class ActionTest(unittest.TestCase):
                "ACTION_REPOSITORY": "owner/assay", "ACTION_REF": ref, "INPUT_PACKAGE": package,
                "INPUT_TARGET": "raft", "INPUT_PROFILE": "quick", "INPUT_ARGUMENTS": "",
                "GITHUB_ACTION_PATH": self.root,
-               "INPUT_PACKAGES": "", "HOME": self.root, "XDG_RUNTIME_DIR": self.root}
+               "INPUT_PACKAGES": "", "HOME": self.root, "XDG_RUNTIME_DIR": self.root,
+               "LD_LIBRARY_PATH": "/dist/lib", "TMPDIR": self.root, "ODD": "a 'b' $c"}
         ended = subprocess.run([Path(__file__).resolve().with_name("action.sh")], env=env,
                                text=True, capture_output=True)
         return ended.returncode, ended.stdout
@@ -70,6 +72,34 @@ class ActionTest(unittest.TestCase):
         kept = (self.root / "kept").read_text().splitlines()
         self.assertIn(f"REGISTRY_AUTH_FILE={self.root}/containers/auth.json", kept)
         self.assertIn(f"DOCKER_CONFIG={self.root}/.docker", kept)
+
+    def test_the_variables_that_sudo_drops_reach_assay(self):
+        self.run_action("v1.2.3")
+        kept = (self.root / "kept").read_text().splitlines()
+        for line in ("LD_LIBRARY_PATH=/dist/lib", f"TMPDIR={self.root}", "ODD=a 'b' $c",
+                     f"HOME={self.root}/root"):
+            self.assertIn(line, kept)
+
+    def uploaded(self, with_data: str) -> set[str]:
+        output = self.root / "output"
+        output.write_text("")
+        subprocess.run([Path(__file__).resolve().with_name("action_upload.sh"),
+                        self.root / "nodes/work/results"], check=True,
+                       env={"PATH": f"{self.root}:/usr/bin:/bin", "GITHUB_OUTPUT": output,
+                            "HOME": self.root, "INPUT_UPLOAD_NODE_DATA": with_data})
+        folder = Path(output.read_text().strip().removeprefix("upload="))
+        return {str(file.relative_to(folder)) for file in folder.rglob("*") if file.is_file()}
+
+    def test_the_nodes_data_is_uploaded_only_if_asked_and_stays_in_the_folder(self):
+        results = {"c/summary.md", "c/runs/r/history.jsonl", "c/runs/r/nodes/n1/node.log"}
+        data = {f"c/runs/r/nodes/{name}" for name in (
+            "shared", "n1/data/node.log", "n1/after-disk-fault/db", "n1/wal.log", "n1/store.conf")}
+        for name in results | data:
+            file = self.root / "nodes/work/results" / name
+            file.parent.mkdir(parents=True, exist_ok=True)
+            file.write_text("x")
+        self.assertEqual(self.uploaded("false"), results)
+        self.assertEqual(self.uploaded("true"), results | data)
 
     def test_a_branch_needs_a_package(self):
         self.assertEqual(self.run_action("main"), (254, ""))

@@ -64,7 +64,7 @@ std::vector<std::pair<std::string, std::string>> expectations(const TestSpec& sp
 
 // What GitHub Actions shows of a run, where this is one of its jobs.
 void tell_github(const Report& report) {
-  if (const char* summary = std::getenv("GITHUB_STEP_SUMMARY")) {
+  if (const char* summary = std::getenv("GITHUB_STEP_SUMMARY"); summary && *summary) {
     std::ofstream(summary, std::ios::app) << markdown_report(report);
   }
   if (const char* set = std::getenv("GITHUB_ACTIONS"); set && *set)

@@ -44,6 +44,45 @@ TEST(CiTemplates, PassKnownFailuresToEachStepAndUseOnlyItsOptions) {
   }
 }
 
+// The first step that runs `verb`, as one line, with `program` in place of Assay.
+std::string step_of(const std::string& name, const std::string& verb, const std::string& program) {
+  const std::string pattern =
+      ">\n((?: +[^- #].*\n)*? +assay " + verb + " .*\n(?: +(?:--|\\$).*\n)*)";
+  const auto steps = matches(template_text(name), pattern.c_str(), 1);
+  if (steps.empty()) return "false";
+  const std::string line = std::regex_replace(steps[0], std::regex(R"(\n|\$\{\{.*?\}\})"), " ");
+  return std::regex_replace(line, std::regex("assay " + verb), program);
+}
+
+TEST(CiTemplates, PassTheAcceptedGapsToTheSuiteAndTheGate) {
+  const ScratchFolder folder;
+  for (const char* name : {"github-actions.yml", "github-release.yml", "gitlab-ci.yml"}) {
+    for (const char* verb : {"certify", "verify"}) {
+      const std::string step = "sudo() { \"$@\"; }\n" + step_of(name, verb, "echo");
+      EXPECT_THAT(shell("bash", "ALLOW_UNTESTED=kill,pause\n" + step, folder).out,
+                  HasSubstr("--allow-untested kill,pause"))
+          << name << ": " << step;
+      EXPECT_THAT(shell("bash", step, folder).out, testing::Not(HasSubstr("--allow-untested")));
+    }
+  }
+}
+
+TEST(CiTemplates, PassOnTheVariablesThatSudoDrops) {
+  const ScratchFolder folder;
+  for (const char* name : {"github-actions.yml", "github-release.yml"}) {
+    const Ended ended = shell("bash",
+                              "set -eo pipefail; sudo() { env -i \"$@\"; }\n"
+                              "export LD_LIBRARY_PATH='/a \"b\"' TMPDIR=/big OTHER=1\n"
+                              "STORE_VARIABLES=UNSET,LD_LIBRARY_PATH,TMPDIR\n" +
+                                  step_of(name, "certify", "sh -c env sh"),
+                              folder);
+    EXPECT_EQ(ended.code, 0) << ended.err;
+    EXPECT_THAT(ended.out,
+                testing::AllOf(HasSubstr("LD_LIBRARY_PATH=/a \"b\"\n"), HasSubstr("TMPDIR=/big\n"),
+                               HasSubstr("PATH=" + bin_dir()), testing::Not(HasSubstr("OTHER"))));
+  }
+}
+
 TEST(CiTemplates, KeepEarlierNightsForTheTrends) {
   for (const char* name : {"github-actions.yml", "gitlab-ci.yml"}) {
     const auto steps = matches(template_text(name), "night=trends(.*\n)+?.*assay index trends");

@@ -40,8 +40,11 @@ Result<CapturedProcess> CapturedProcess::start(const std::string& program,
       child.error_fd_ < 0 || ::pipe2(ends, O_CLOEXEC) != 0
           ? environment_error(fmt::format("cannot start {}: {}", argv[0], std::strerror(errno)))
           : agent::spawn({.argv = std::move(argv),
-                          // Annotations would corrupt the JSON.
-                          .env = {{"GITHUB_ACTIONS", ""}, known_program_hashes()},
+                          // Annotations would corrupt the JSON, and the reports of
+                          // single runs would bury that of the suite.
+                          .env = {{"GITHUB_ACTIONS", ""},
+                                  {"GITHUB_STEP_SUMMARY", ""},
+                                  known_program_hashes()},
                           .out = ends[1],
                           .err = child.error_fd_,
                           .program = program,

@@ -16,6 +16,8 @@ env:
   STORE_PACKAGES: python3  # what the store and its client need; for an image, add skopeo and umoci
   STORE_VARIABLES: CI,JAVA_HOME  # the variables that they need, which sudo would drop
   KNOWN_FAILURES: known-failures.json
+  ALLOW_UNTESTED: ""  # the gaps that you accept, such as power-loss,kill
+  UPLOAD_NODE_DATA: "false"  # "true" also uploads the nodes' data and files, which may hold credentials
   ASSAY_DEB_URL: ${{ vars.ASSAY_DEB_URL }}
 
 jobs:
@@ -53,15 +55,23 @@ jobs:
           restore-keys: assay-state-
       - run: sudo apt-get update && echo "$STORE_PACKAGES" | xargs sudo apt-get install -y ./assay.deb
       # All parts need the same seed. Exit codes up to 4 are verdicts, which the merge job reports.
+      # The variables go through standard input, because sudo cannot keep those such as LD_LIBRARY_PATH.
       - name: Certify
         run: >
-          sudo --preserve-env="$STORE_VARIABLES" env "PATH=$PATH" "DOCKER_CONFIG=$HOME/.docker"
+          { declare -p PATH ${STORE_VARIABLES//,/ } 2>/dev/null || true; } |
+          sudo bash -c 'eval "$(cat)"; exec "$@"' bash env "DOCKER_CONFIG=$HOME/.docker"
           assay certify --target "$STORE" --profile nightly --time-limit 1h
           --seed "$GITHUB_RUN_NUMBER" --shard ${{ matrix.slice }}/${{ strategy.job-total }}
           --known-failures "$KNOWN_FAILURES" --state assay-state.json --label "$GITHUB_SHA"
+          ${ALLOW_UNTESTED:+--allow-untested "$ALLOW_UNTESTED"}
           --compress --keep-valid 100M --out nightly/slice-${{ matrix.slice }} || test $? -le 4
+      # Of the nodes' files, only these logs are masked as they are written.
       - if: always()
-        run: sudo tar -cf slice-${{ matrix.slice }}.tar nightly
+        run: >
+          test "$UPLOAD_NODE_DATA" = true ||
+          sudo find nightly \( -path '*/nodes/*/*' -o -path '*/nodes/*' -type f \) -prune
+          ! -regex '.*/\(node\|client\|commands\|diagnose\|agent\)\.log' -exec rm -rf {} + &&
+          sudo tar -cf slice-${{ matrix.slice }}.tar nightly
       - if: always()
         uses: actions/upload-artifact@v6
         with:
@@ -92,7 +102,9 @@ jobs:
           restore-keys: assay-trends-
       - run: assay merge nightly/slice-*/* --known-failures "$KNOWN_FAILURES" --state assay-state.json -o nightly/merged
       # The gate. With a workload program, add --model FILE.
-      - run: assay verify nightly/merged --strict --known-failures "$KNOWN_FAILURES" --time-limit 1h
+      - run: >
+          assay verify nightly/merged --strict --known-failures "$KNOWN_FAILURES" --time-limit 1h
+          ${ALLOW_UNTESTED:+--allow-untested "$ALLOW_UNTESTED"}
       - if: always()
         uses: actions/cache/save@v5
         with:

@@ -9,12 +9,23 @@
     PROGRAM: dist/stored  # the server that you release
     STORE_PACKAGES: python3  # Debian packages that the store and its client need
     KNOWN_FAILURES: known-failures.json
+    ALLOW_UNTESTED: ""  # the gaps that you accept, such as power-loss,kill
+    UPLOAD_NODE_DATA: "false"  # "true" also uploads the nodes' data and files, which may hold credentials
     DEBIAN_FRONTEND: noninteractive
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web"
   before_script:
     - apt-get update
     - apt-get install -y ./assay.deb $STORE_PACKAGES
+
+# Of the nodes' files, only these logs are masked as they are written.
+.assay-results:
+  extends: .assay
+  after_script:
+    - >
+      test "$UPLOAD_NODE_DATA" = true ||
+      find "$RESULTS" \( -path '*/nodes/*/*' -o -path '*/nodes/*' -type f \) -prune
+      ! -regex '.*/\(node\|client\|commands\|diagnose\|agent\)\.log' -exec rm -rf {} +
 
 # Built once: parts merge only if they tested identical programs.
 assay-build:
@@ -32,7 +43,8 @@ assay-build:
     expire_in: 1 week
 
 assay-slice:
-  extends: .assay
+  extends: .assay-results
+  variables: {RESULTS: nightly}
   needs: [assay-build]
   parallel: 4
   timeout: 90 minutes
@@ -44,6 +56,7 @@ assay-slice:
       assay certify --target "$STORE" --profile nightly --time-limit 1h
       --seed "$CI_PIPELINE_IID" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL"
       --known-failures "$KNOWN_FAILURES" --state assay-state.json --label "$CI_COMMIT_SHORT_SHA"
+      ${ALLOW_UNTESTED:+--allow-untested "$ALLOW_UNTESTED"}
       --compress --keep-valid 10M --out "nightly/slice-$CI_NODE_INDEX" || test $? -le 4
   artifacts:
     when: always
@@ -60,7 +73,9 @@ assay-merge:
   script:
     - assay merge nightly/slice-*/* --known-failures "$KNOWN_FAILURES" --state assay-state.json -o nightly/merged || code=$?
     # The gate. With a workload program, add --model FILE.
-    - assay verify nightly/merged --strict --known-failures "$KNOWN_FAILURES" --time-limit 1h || code=${code:-$?}
+    - >
+      assay verify nightly/merged --strict --known-failures "$KNOWN_FAILURES" --time-limit 1h
+      ${ALLOW_UNTESTED:+--allow-untested "$ALLOW_UNTESTED"} || code=${code:-$?}
     # The last 30 nights give trends/index.html. It reads no history, so a stub of each will do.
     - night=trends/$(date -u +%Y%m%dT%H%M%SZ)
     - mkdir -p "$night"
@@ -79,7 +94,8 @@ assay-merge:
 
 # Let the job that publishes dist/ need this one.
 assay-release:
-  extends: .assay
+  extends: .assay-results
+  variables: {RESULTS: certificate}
   needs: [assay-build]
   rules:
     - if: $CI_COMMIT_TAG
@@ -88,8 +104,11 @@ assay-release:
     - >
       assay certify --target "$STORE" --profile release --known-failures "$KNOWN_FAILURES"
       --label "$CI_COMMIT_TAG" --compress --out certificate
+      ${ALLOW_UNTESTED:+--allow-untested "$ALLOW_UNTESTED"}
     # The gate. With a workload program, add --model FILE.
-    - assay verify certificate --profile release --program "$PROGRAM" --known-failures "$KNOWN_FAILURES"
+    - >
+      assay verify certificate --profile release --program "$PROGRAM" --known-failures "$KNOWN_FAILURES"
+      ${ALLOW_UNTESTED:+--allow-untested "$ALLOW_UNTESTED"}
   artifacts:
     when: always
     paths: [certificate]
