@@ -47,7 +47,7 @@ void Console::say(std::string_view brief, std::string_view full) {
 void Console::note(std::string_view line) {
   if (options_.verbosity >= 0) {
     clear_progress();
-    std::fprintf(stderr, "%s\n", report::log_safe(line).c_str());
+    std::fprintf(stderr, "%s\n", report::log_safe(mask_secrets(std::string(line))).c_str());
   }
   log(line);
 }
@@ -62,7 +62,7 @@ void Console::error(std::string_view line) {
 void Console::detail(std::string_view line) {
   if (options_.verbosity >= 1) {
     clear_progress();
-    std::fprintf(stderr, "%s\n", report::log_safe(line).c_str());
+    std::fprintf(stderr, "%s\n", report::log_safe(mask_secrets(std::string(line))).c_str());
   }
   log(line);
 }
@@ -74,12 +74,12 @@ void Console::progress(std::string_view line) {
     if (now - last_progress_ < options_.silence_max) return;
     last_progress_ = now;
     options_.silence_max = std::min(options_.silence_max * 2, std::chrono::seconds(60));
-    std::fprintf(stderr, "%s\n", report::log_safe(line).c_str());
+    std::fprintf(stderr, "%s\n", report::log_safe(mask_secrets(std::string(line))).c_str());
     return;
   }
   // A line that wraps could not be overwritten.
   std::fprintf(stderr, "\r\x1b[K%s",
-               report::shortened(report::printable(line), columns_of(STDERR_FILENO) - 1).c_str());
+               report::shortened(report::printable(mask_secrets(std::string(line))), columns_of(STDERR_FILENO) - 1).c_str());
   std::fflush(stderr);
   progress_shown_ = true;
 }

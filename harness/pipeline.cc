@@ -127,7 +127,8 @@ ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& cons
   const bool has_failed = (code != kExitValid || !is_valid) && (recorded.lost_host.empty() || code != kExitHarness);
   if (!plan.hosts.empty() && !recorded.impatient)
     collect_from_hosts(plan, *folder, live.closed_nodes(), !recorded.interrupted && (has_failed || plan.spec.keep_data), console);
-  mask_node_files(*folder, plan.spec.keep_data);
+  mask_node_files(plan, *folder);
+  for (const RunFolder& other : beside->folders()) mask_node_files(plan, other);
   return code;
 }
 

@@ -11,6 +11,7 @@
 #include "harness/plan/describe.h"
 #include "harness/plan/piped_program.h"
 #include "harness/signal_flag.h"
+#include "harness/suite/recording/suite_folder.h"
 #include "harness/suite/rounds.h"
 #include "targets/api/target.h"
 
@@ -258,6 +259,7 @@ int certify_verb(const CertifyArgs& args) {
       options.request.net = loopback_fallback(spec, console) ? "loopback" : "";
     }
     if (args.plan) {
+      (void)seal_request(options.request);  // a plan needs no value for a reference
       if (auto printed = print_suite(options, console); !printed) worst = worse(worst, static_cast<ExitCode>(fail(printed.error())));
       continue;
     }

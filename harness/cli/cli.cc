@@ -161,13 +161,6 @@ void add_gate(CLI::App& app, VerifyArgs& args) {
         ->type_name("TIME");
 }
 
-// As it is typed, wherever the program lies.
-std::string joined(int argc, char** argv) {
-  std::string line = "assay";
-  for (int i = 1; i < argc; ++i) line += " " + hide_secrets(argv[i]);
-  return line;
-}
-
 void add_read(CLI::App& app, ReadArgs& read) {
   app.add_option("--from", read.from,
                  "input format: jsonl, json, csv, edn, porcupine-etcd, porcupine-kv (default: detected from the content)")
@@ -353,7 +346,7 @@ class Cli {
     run_.net_chosen = !spec_path_.empty() || has_flag("--net=");
     run_.spec.deadline_is_flag = has_flag("--deadline=");
     run_.voice = voice_;
-    run_.command_line = joined(argc_, argv_);
+    run_.arguments.assign(argv_ + 1, argv_ + argc_);
     return run_verb(std::move(run_));
   }
 
@@ -656,7 +649,7 @@ class Cli {
   void define_rerun() {
     CLI::App* sub = define("rerun", "repeat a stored run with the same options and seed", [this] {
       rerun_.voice = voice_;
-      rerun_.command_line = joined(argc_, argv_);
+      rerun_.arguments.assign(argv_ + 1, argv_ + argc_);
       return rerun_.reproduce ? reproduce_verb(rerun_) : rerun_verb(rerun_);
     });
     sub->add_option("RUN", rerun_.run, "a run folder, its name, latest, or the folder of a certificate or a shrink")->required();

@@ -32,10 +32,13 @@ MergedOption merge_repeated(std::string_view name, const std::vector<std::string
       *earlier = value;
     }
   }
+  const auto shown = [&](const std::string& value) {
+    return name == "set" ? hide_private(value) : hide_secrets(value);
+  };
   for (const std::string& value : replaced) {
     if (const std::string& used = *rival_of(value); used != value)
       merged.warnings.push_back(fmt::format("--{} is given more than once: using {:?}, not {:?}",
-                                            name, hide_secrets(used), hide_secrets(value)));
+                                            name, shown(used), shown(value)));
   }
   return merged;
 }

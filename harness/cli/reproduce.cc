@@ -6,7 +6,7 @@
 #include "harness/cli/rerun.h"
 #include "harness/cli/tested_build.h"
 #include "harness/plan/describe.h"
-#include "harness/plan/settings.h"
+#include "harness/plan/sealed_settings.h"
 #include "results/assessment/triage.h"
 #include "results/files/files.h"
 #include "results/report/markup.h"

@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "harness/cli/stored_run.h"
 #include "harness/cli/verbs.h"
@@ -18,7 +19,7 @@ struct RerunArgs {
   bool reproduce = false;
   std::string fingerprint, known_failures;  // of --reproduce
   Voice voice;
-  std::string command_line;
+  std::vector<std::string> arguments;  // as they were typed
 };
 int rerun_verb(const RerunArgs& args);
 int reproduce_verb(const RerunArgs& args);

@@ -7,7 +7,7 @@
 #include "harness/pipeline.h"
 #include "harness/plan/deadline.h"
 #include "harness/plan/describe.h"
-#include "harness/plan/settings.h"
+#include "harness/plan/sealed_settings.h"
 #include "harness/suite/planning/case_fitter.h"
 #include "harness/suite/planning/probe.h"
 #include "harness/suite/planning/unmatched_names.h"
@@ -90,7 +90,8 @@ int run_verb(RunArgs args) {
     print_run_plan(*plan, console);
     return kExitValid;
   }
-  if (!args.seeds) return run_pipeline(*plan, args.command_line, console, *known, args.name);
+  if (!args.seeds)
+    return run_pipeline(*plan, command_to_store(args.arguments, args.spec.set), console, *known, args.name);
   if (!args.name.empty()) args.forwarded.push_back("--name=" + args.name);
 
   SeriesOptions series{.size = args.seeds->second - args.seeds->first + 1,
@@ -120,7 +121,8 @@ int rerun_verb(const RerunArgs& args) {
   if (!plan) return fail(plan.error());
   if (auto printed = print_build_under_test(*folder, *plan, console); !printed) return fail(printed.error());
   if (auto here = expect_this_checkout(*plan); !here) console.note("warning: " + here.error().message);
-  if (args.times.value_or(1) == 1) return run_pipeline(*plan, args.command_line, console);
+  if (args.times.value_or(1) == 1)
+    return run_pipeline(*plan, command_to_store(args.arguments, spec.set), console);
 
   auto verdict = folder->read_verdict();
   if (!verdict) return fail(verdict.error());

@@ -5,12 +5,13 @@
 #include "harness/cli/verbs.h"
 #include "harness/console.h"
 #include "harness/plan/describe.h"
-#include "harness/plan/settings.h"
+#include "harness/plan/sealed_settings.h"
 #include "harness/plan/workload_choice.h"
 #include "harness/run/mask_files.h"
 #include "harness/run_id.h"
 #include "harness/trial/trial.h"
 #include "results/report/groups_text.h"
+#include "targets/api/secrets.h"
 #include "targets/backends/process/local/private_net.h"
 
 namespace assay {
@@ -46,13 +47,13 @@ int try_verb(TryArgs args) {
     if (action.backup)
       console.say("not tested: the restore of " + action.kind + "; `assay run --nemesis " + action.kind + "` tries it");
   const TrialResult result = run_trial(*plan, *folder, console);
-  mask_node_files(*folder, false);
-  if (!result.steps.empty()) console.say(trial_text(result));
+  mask_node_files(*plan, *folder);
+  if (!result.steps.empty()) console.say(mask_secrets(trial_text(result)));
   if (result.failure) {
     console.error(result.failure->message);
     return exit_code(*result.failure);
   }
-  if (args.voice.json) std::printf("%s\n", trial_json(result).to_json().c_str());
+  if (args.voice.json) std::printf("%s\n", mask_secrets_in(trial_json(result)).to_json().c_str());
   if (result.interrupted) return kExitInterrupted;
   console.say(std::string(plan->target->name()) + " " + trial_conclusion(result));
   return result.conforms() ? kExitValid : kExitInvalid;

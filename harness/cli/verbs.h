@@ -42,7 +42,7 @@ struct RunArgs {
   int jobs = 1;
   std::optional<std::string> stop_on;  // a verdict's word
   std::vector<std::string> forwarded;  // the options as given, for a process per seed
-  std::string command_line;
+  std::vector<std::string> arguments;  // as they were typed
   Voice voice;
 };
 int run_verb(RunArgs args);

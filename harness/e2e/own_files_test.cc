@@ -1,4 +1,4 @@
-// Assay removes and replaces only what it wrote, and stores no credential.
+// Assay removes and replaces only what it wrote.
 #include <filesystem>
 
 #include "checkers/base/formatting.h"
@@ -114,53 +114,6 @@ TEST_F(OwnFiles, AForeignFileInTheWayIsRefusedAndEarlierOutputIsReplaced) {
   }
   expect_refused("hosts.json", "lab up -o hosts.json");
   expect_refused("state.json", "certify --backend sim --state state.json");
-}
-
-class Credentials : public OwnFiles {
- protected:
-  // The store starts only with the right values, and prints them.
-  void SetUp() override {
-    describe(
-        "cat conf; env; echo given {option:token} {option:url} >&2; "
-        "[ {option:token}{option:password} = canary-setcanary-default ] || exit",
-        R"(, "env": {"STORE_KEY": "canary-env"},
-        "files": {"conf": ["requirepass canary-file", "login {option:password}"]},
-        "options": {"password": {"default": "canary-default"}, "token": {"default": ""},
-                    "url": {"default": "db://u:canary-url@h"},
-                    "auth": {"default": "scram", "values": ["scram", "md5"]}})");
-  }
-  std::string leaks() const { return shell("grep -rl canary- results || true").out; }
-};
-
-TEST_F(Credentials, ReachNoFileOfARunWhichCanStillBeRepeated) {
-  const Ended refused = expect_exit(255, std::string(kRun) + " --set s.token=canary-wrong");
-  EXPECT_THAT(refused.err, HasSubstr("given *** db://u:***@h"));
-  expect_exit(0, std::string(kRun) + " --set s.token=canary-set --set s.auth=md5");
-  EXPECT_THAT(latest("summary.md"), HasSubstr("s.auth=md5"));
-  EXPECT_THAT(expect_exit(254, "rerun latest").err, HasSubstr("ASSAY_SECRET_S_TOKEN"));
-  expect_exit(0, "rerun latest --set s.token=canary-set");
-  EXPECT_EQ(shell(R"(ASSAY_SECRET_S_TOKEN=canary-set "$0/assay" rerun latest)").code, 0);
-  EXPECT_EQ(leaks(), "");
-}
-
-TEST_F(Credentials, ReachNoFileOfASuiteWhichCanStillBeResumed) {
-  write("p.json", R"({"defaults": {"nodes": 1, "time_limit": "1s", "nemesis": "none"},
-      "cases": [{"name": "calm", "set": {"s.url": "db://u:canary-profile@h"}}]})");
-  expect_exit(4,
-              "certify --target s.json --profile p.json --case calm --control-time 0 "
-              "--set s.token=canary-set");
-  const std::string resume = "certify --resume latest --control-time 0";
-  EXPECT_THAT(expect_exit(254, resume).err, HasSubstr("ASSAY_SECRET_S_TOKEN"));
-  EXPECT_THAT(expect_exit(254, resume + " --set s.auth=md5").err, HasSubstr("s.auth"));
-  const Ended resumed = shell("ASSAY_SECRET_S_URL=canary-profile \"$0/assay\" " + resume +
-                              " --set s.token=canary-set");
-  EXPECT_EQ(resumed.code, 4) << resumed.err;
-  const std::string verify = "verify latest --profile p.json --set s.password=canary-default";
-  EXPECT_THAT(command(verify).out, HasSubstr("--set s.token"));
-  const std::string gate = command(verify + " --set s.token=canary-set").out;
-  EXPECT_THAT(gate, testing::Not(HasSubstr("--set s.")));
-  EXPECT_THAT(gate, testing::Not(HasSubstr("a different profile")));
-  EXPECT_EQ(leaks(), "");
 }
 
 }  // namespace

@@ -25,8 +25,8 @@ Result<void> plan_hosts(Plan& plan) {
                        " hosts, found " + std::to_string(wanted));
   hosts->resize(std::min(wanted, known));
   for (const Host& host : *hosts) {
-    note_secrets("", fmt::to_string(fmt::join(host.via, " ")));
-    for (const auto& [name, value] : host.env) note_secrets(name, value);
+    note_secrets(host.via);
+    for (const auto& [name, value] : host.env) note_private(name, value);
   }
   plan.hosts = std::move(*hosts);
   plan.spec.nodes = wanted;

@@ -4,9 +4,6 @@
 
 #include "checkers/base/formatting.h"
 #include "nemesis/selection.h"
-#include "targets/adapters/exec/described_claims.h"
-#include "targets/adapters/exec/description.h"
-#include "targets/api/secrets.h"
 
 namespace assay {
 namespace {
@@ -38,20 +35,6 @@ Result<std::map<std::string, std::string>> declared_settings(
 }
 
 }  // namespace
-
-Result<void> seal_settings(const std::string& target,
-                           std::map<std::string, std::string>& settings) {
-  for (auto& [path, value] : settings) {
-    if (hide_secrets(path, value) != value && find_target(target) == nullptr) {
-      const auto description = exec::read_description(target);  // whose errors planning reports
-      if (description &&
-          exec::takes_any_text(description->options_json[path.substr(path.find('.') + 1)]))
-        value = seal_secrets(path, value);
-    }
-    if (const auto given = unseal_secrets(path, value); !given) return given.error();
-  }
-  return {};
-}
 
 Result<TargetInfo::Settings> settings_of(const TestSpec& spec, const TargetInfo& info) {
   TargetInfo::Settings settings;

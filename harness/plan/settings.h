@@ -15,10 +15,6 @@ Result<std::map<std::string, std::string>> workload_settings_of(const TestSpec& 
 Result<std::map<std::string, std::string>> fault_settings_of(const TestSpec& spec,
                                                              const Nemesis& nemesis);
 
-// Replaces the credentials among a described store's settings by references
-// (targets/api/secrets.h). An input error if a reference has no value.
-Result<void> seal_settings(const std::string& target, std::map<std::string, std::string>& settings);
-
 std::string names_of(const auto& items, auto name) {
   std::string names;
   for (const auto& item : items) {

@@ -22,20 +22,23 @@ std::string store_version(const Plan& plan) {
 
 std::string set_up_text(const Plan& plan) {
   if (!plan.starts_nodes || plan.is_simulated()) return "";
-  std::string text = store_version(plan);
+  std::string text = mask_secrets(store_version(plan));
   if (!text.empty()) text = fmt::format("version: {}\n", text);
   for (const NodeInfo& node : plan.layout.nodes) {
     const auto daemon = plan.target->daemons()->daemon(plan.layout, node);
     if (!daemon) continue;
     std::vector<std::string> words;
-    for (const std::string& word : daemon->server.empty() ? daemon->argv : daemon->server)
+    for (const std::string& given : daemon->server.empty() ? daemon->argv : daemon->server) {
+      // First, because a private value is found only while it is whole.
+      const std::string word = mask_secrets(given);
       words.push_back(!words.empty() && words.back().starts_with('-') &&
                               words.back().find('=') == std::string::npos
                           ? hide_secrets(words.back(), hide_secrets(word))
                           : hide_secrets(word));
+    }
     text += fmt::format("{}: {}\n", node.name, shell_line(words));
   }
-  return mask_secrets(text);
+  return text;
 }
 
 }  // namespace assay

@@ -1,11 +1,12 @@
-// Masks credentials in what the nodes wrote themselves: logs, configuration and data.
+// Masks credentials in the nodes' logs, configuration and scratch files.
 #pragma once
 
+#include "harness/plan/plan.h"
 #include "results/stored/store.h"
 
 namespace assay {
 
-// Once the nodes have stopped. Data that the user asked to keep must still open, so it is spared.
-void mask_node_files(const RunFolder& folder, bool spares_data);
+// Once the nodes have stopped. Any other file may be data, which is evidence, and is not even read.
+void mask_node_files(const ClusterPlan& plan, const RunFolder& folder);
 
 }  // namespace assay

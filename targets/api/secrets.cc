@@ -1,17 +1,16 @@
 #include "targets/api/secrets.h"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <array>
 #include <cctype>
 #include <cstdlib>
 #include <map>
 #include <mutex>
-#include <vector>
 
 #include "checkers/base/formatting.h"
 #include "targets/api/escaped_text.h"
+#include "targets/api/plain_values.h"
+#include "targets/api/secret_parts.h"
 
 namespace assay {
 namespace secrets {
@@ -21,97 +20,129 @@ constexpr size_t kNowhere = std::string_view::npos;
 constexpr const char* kMask = "***";
 constexpr std::string_view kLetters = "abcdefghijklmnopqrstuvwxyz";
 
+// A weak secret, such as "test", is also a part of other words, and may be a word of Assay's.
+enum class Strength : uint8_t { kWeak, kStrong };
+
+struct Known {
+  EscapedText spellings;
+  Strength strength;
+};
+
+struct LongerFirst {
+  bool operator()(const std::string& one, const std::string& other) const {
+    return one.size() != other.size() ? one.size() > other.size() : one < other;
+  }
+};
+
 std::mutex mutex;
-std::map<std::string, EscapedText, std::greater<>> known;  // each before those that begin it
+std::map<std::string, Known, LongerFirst> known;  // each before its own pieces
+std::map<std::string, std::string> in_use;        // the values of references
 
 bool is_in_word(unsigned char c) { return std::isalnum(c) != 0 || c == '_'; }
 
-// A switch, a count, a file, or a word that all results contain anyway.
-bool is_public(std::string_view value) {
+bool has_reference(std::string_view text) { return text.find(kSecretReference) != kNowhere; }
+
+size_t end_of_variable(std::string_view text, size_t reference) {
+  return std::find_if_not(text.begin() + reference + 1, text.end(), is_in_word) - text.begin();
+}
+
+// A switch, a count, or a word that all results contain anyway.
+bool is_common(std::string_view value) {
   constexpr std::array kWords{"true", "false", "on",    "off",      "yes",
                               "no",   "none",  "assay", "revision", "key-version"};
   return std::ranges::count(kWords, value) > 0 ||
-         (value.size() < 4 && value.find_first_not_of("0123456789.") == kNowhere) ||
-         (value.find_first_of("./") != kNowhere && ::access(std::string(value).c_str(), F_OK) == 0);
+         (value.size() < 4 && value.find_first_not_of("0123456789.") == kNowhere);
 }
 
-// `rest` follows the "://".
-std::string_view password_of_url(std::string_view rest) {
-  rest = rest.substr(0, rest.find_first_of(" \n\"'"));
-  rest = rest.substr(0, rest.find_first_of("/,", rest.find('@')));
-  const size_t colon = rest.find(':'), at = rest.rfind('@');
-  const bool has_one = at != kNowhere && colon < at && rest.find("://") > at &&
-                       !rest.substr(at).starts_with("@sha256:");  // an image by its digest
-  return has_one ? rest.substr(colon + 1, at - colon - 1) : "";
+bool is_public(std::string_view value) {
+  return is_common(value) || (value.find_first_of("./") != kNowhere && is_existing_path(value));
 }
 
-// `rest` follows the colon of USER:PASSWORD@tcp(HOST), which is how Go names a MySQL database.
-std::string_view password_of_data_source(std::string_view rest) {
-  rest = rest.substr(0, rest.find_first_of(" \n\"'"));
-  for (const char* end : {"@tcp(", "@unix(", "@/"})
-    if (const size_t at = rest.rfind(end); at != kNowhere) return rest.substr(0, at);
-  return "";
+// A description may name a key's file that exists only on the nodes.
+bool is_public_part(std::string_view part) {
+  return is_public(part) || (part.starts_with('/') && is_plain_path(part));
 }
 
-// Of NAME=VALUE, NAME: VALUE, -NAME VALUE, or a line NAME VALUE, if the name is a credential's.
-std::string_view value_after(std::string_view text, size_t separator) {
-  std::string_view before = text.substr(0, separator);
-  if (before.ends_with('"')) before.remove_suffix(1);
-  size_t begin = before.size();
-  while (begin > 0 && (is_in_word(before[begin - 1]) || before[begin - 1] == '-')) --begin;
-  const std::string_view name = before.substr(begin);
-  std::string_view rest =
-      text.substr(std::min(text.find_first_not_of("=: ", separator), text.size()));
-  const bool is_assigned = text.substr(separator, rest.data() - &text[separator]) != " " ||
-                           name.starts_with('-') || begin == 0 || before[begin - 1] == '\n';
-  if (!is_assigned || rest.empty() || !names_secret(name)) return "";
-  if (rest[0] == '"' || rest[0] == '\'') return rest.substr(1, rest.find(rest[0], 1) - 1);
-  if (rest[0] == '-' || rest[0] == '/') return "";
-  return rest.substr(0, rest.find_first_of(" \t\n\"',;&}"));
-}
-
-std::vector<std::string_view> parts_of(std::string_view text) {
-  std::vector<std::string_view> parts;
-  for (size_t at = 0; (at = text.find_first_of("=: ", at)) != kNowhere; ++at) {
-    const bool is_url = text.substr(at).starts_with("://");
-    std::string_view part = is_url ? password_of_url(text.substr(at + 3)) : value_after(text, at);
-    if (part.empty() && !is_url && text[at] == ':')
-      part = password_of_data_source(text.substr(at + 1));
-    if (is_public(part)) continue;
-    parts.push_back(part);
-    at = part.data() + part.size() - text.data() - 1;
-  }
-  return parts;
-}
-
-std::string replaced(std::string_view name, std::string_view value,
-                     const std::function<std::string(std::string_view)>& by) {
-  if (names_secret(name)) return is_public(value) ? std::string(value) : by(value);
+std::string with_hidden_parts(std::string_view text, bool (*is_shown)(std::string_view)) {
   std::string out;
-  const char* next = value.data();
-  for (const std::string_view part : parts_of(value)) {
-    out.append(next, part.data()).append(by(part));
+  const char* next = text.data();
+  for (const std::string_view part : secret_parts(text)) {
+    if (is_shown(part)) continue;
+    out.append(next, part.data()).append(kMask);
     next = part.data() + part.size();
   }
-  return out.append(next, value.data() + value.size());
+  return out.append(next, text.data() + text.size());
 }
 
-void remember(std::string_view secret) {
-  if (secret.size() < 3 || is_public(secret)) return;  // any binary file has the shorter ones
-  const std::scoped_lock lock(mutex);
-  known.try_emplace(std::string(secret), std::string(secret));
+std::vector<std::string_view> split_at(std::string_view signs, std::string_view text) {
+  std::vector<std::string_view> pieces;
+  for (size_t at = 0; (at = text.find_first_not_of(signs, at)) != kNowhere;) {
+    pieces.push_back(text.substr(at, text.find_first_of(signs, at) - at));
+    at += pieces.back().size();
+  }
+  return pieces;
 }
 
-// A weak password, such as "test", is also a part of other words, and may be a word of Assay's.
-std::string masked(std::string text, bool weak_ones_too) {
+// Long, and neither a number, an address nor made of ordinary words such as "Content-Type".
+bool could_be_token(std::string_view piece) {
+  constexpr size_t kBytesMin = 8, kWordBytesMax = 15;
+  const auto is_ordinary = [](std::string_view word) {
+    return word.size() <= kWordBytesMax && std::isalpha(static_cast<unsigned char>(word[0])) != 0 &&
+           word.find_first_not_of(kLetters, 1) == kNowhere;
+  };
+  const bool is_number =
+      piece.size() <= kWordBytesMax && piece.find_first_not_of("0123456789.") == kNowhere;
+  return piece.size() >= kBytesMin && !is_number &&
+         !std::ranges::all_of(split_at("_.-", piece), is_ordinary);
+}
+
+void remember(std::string_view secret, Strength at_most = Strength::kStrong) {
+  if (secret.size() < 3 || is_public(secret)) return;  // any text has the shorter ones
+  const bool is_weak = secret.size() < 6 || secret.find_first_not_of(kLetters) == kNowhere;
+  const Strength strength = is_weak ? Strength::kWeak : at_most;
   const std::scoped_lock lock(mutex);
-  for (const auto& [secret, spellings] : known) {
-    const bool is_weak = secret.size() < 6 || secret.find_first_not_of(kLetters) == kNowhere;
-    if (is_weak && !weak_ones_too) continue;
+  const std::string text(secret);
+  Known& entry = known.try_emplace(text, Known{EscapedText(text), strength}).first->second;
+  entry.strength = std::max(entry.strength, strength);
+}
+
+// A store may take a value apart, and print only one piece.
+void remember_with_pieces(std::string_view secret) {
+  remember(secret);
+  for (const std::string_view word : split_at(" \t\r\n=;,&\"'", secret)) {
+    if (is_plain_path(word)) continue;
+    for (const std::string_view piece : split_at("/:@?#()[]{}<>|", word))
+      if (could_be_token(piece)) remember(piece, Strength::kWeak);
+  }
+}
+
+// Where the part ends depends on a syntax that only the store knows.
+void remember_part(std::string_view part) {
+  if (is_public_part(part)) return;
+  remember_with_pieces(part);
+  remember(part.substr(0, part.find_first_of(" \t,;&}")));
+}
+
+void remember_private(std::string_view value) {
+  remember_with_pieces(value);
+  for (const std::string_view part : secret_parts(value)) remember_part(part);
+}
+
+// Whether the reference is free for this value, or has it already.
+bool takes_value(const std::string& reference, const std::string& value) {
+  const std::scoped_lock lock(mutex);
+  return in_use.try_emplace(reference, value).first->second == value;
+}
+
+std::string masked(std::string text, Strength at_least) {
+  const std::scoped_lock lock(mutex);
+  for (const auto& [secret, entry] : known) {
+    if (entry.strength < at_least) continue;
+    const bool is_weak = entry.strength == Strength::kWeak;
     std::string out;
     size_t next = 0;
     size_t end = 0;
-    for (std::string_view found; !(found = spellings.find_in(text, end)).empty();) {
+    for (std::string_view found; !(found = entry.spellings.find_in(text, end)).empty();) {
       const size_t at = found.data() - text.data();
       end = at + found.size();
       if (is_weak && ((at > 0 && is_in_word(text[at - 1])) || is_in_word(text[end]))) continue;
@@ -126,22 +157,69 @@ std::string masked(std::string text, bool weak_ones_too) {
 }  // namespace
 }  // namespace secrets
 
-bool names_secret(std::string_view name) {
-  std::string word;
-  for (const unsigned char c : name.substr(name.rfind('.') + 1))
-    if (std::isalpha(c) != 0) word += static_cast<char>(std::tolower(c));
-  const auto ends = [&](const char* end) { return word.ends_with(end); };
-  const auto has = [&](const char* part) { return word.find(part) != std::string::npos; };
-  if (std::ranges::any_of(std::array{"file", "path", "dir", "bypass", "perkey"}, ends))
-    return false;
-  return std::ranges::any_of(std::array{"passw", "passphrase", "secret", "credential"}, has) ||
-         std::ranges::any_of(std::array{"pass", "pw", "pwd", "token", "key", "auth", "cred",
-                                        "creds", "authorization", "dsn", "cookie"},
-                             ends);
+bool is_private(std::string_view name, std::string_view value) {
+  const auto is_shown = [](std::string_view part) {
+    return secrets::is_public_part(part) || secrets::has_reference(part);
+  };
+  const bool has_credential = secrets::with_hidden_parts(value, is_shown) != value;
+  if (secrets::has_reference(value)) return has_credential;
+  if (names_secret(name)) return !secrets::is_public(value);
+  return has_credential || !(is_plain_word(value) || is_plain_path(value));
 }
 
-std::string hide_secrets(std::string_view name, std::string_view value) {
-  return secrets::replaced(name, value, [](std::string_view) { return secrets::kMask; });
+std::string hide_private(std::string_view setting) {
+  const size_t sign = setting.find('=');
+  if (sign == std::string_view::npos ||
+      !is_private(setting.substr(0, sign), setting.substr(sign + 1)))
+    return std::string(setting);
+  return std::string(setting.substr(0, sign + 1)) + secrets::kMask;
+}
+
+std::string seal_secret(std::string_view setting, const std::string& value) {
+  std::string first(kSecretReference);
+  for (const unsigned char c : setting)
+    first += secrets::is_in_word(c) ? static_cast<char>(std::toupper(c)) : '_';
+  std::string reference = first;
+  for (int n = 2; !secrets::takes_value(reference, value); ++n)
+    reference = fmt::format("{}_{}", first, n);
+  ::setenv(&reference[1], value.c_str(), 1);
+  secrets::remember_private(value);
+  return reference;
+}
+
+Result<std::string> unseal_secrets(std::string_view setting, std::string value) {
+  if (!digest_in(value).empty()) value.erase(value.find(kDigestMark));
+  for (size_t at = 0; (at = value.find(kSecretReference, at)) != std::string::npos;) {
+    const std::string reference = value.substr(at, secrets::end_of_variable(value, at) - at);
+    const char* secret = std::getenv(&reference[1]);
+    if (secret == nullptr)
+      return input_error(fmt::format(
+          "{0}: results do not hold its value: expected --set {0}=VALUE or the variable {1}, found "
+          "neither",
+          setting, reference.substr(1)));
+    secrets::takes_value(reference, secret);
+    secrets::remember_private(secret);
+    value.replace(at, reference.size(), secret);
+    at += std::string_view(secret).size();
+  }
+  return value;
+}
+
+std::string_view digest_in(std::string_view value) {
+  if (!value.starts_with(kSecretReference)) return "";
+  const std::string_view rest = value.substr(secrets::end_of_variable(value, 0));
+  const bool is_digest = rest.starts_with(kDigestMark) &&
+                         rest.find_first_not_of("0123456789abcdef", 1) == std::string_view::npos;
+  return is_digest ? rest.substr(1) : "";
+}
+
+void note_private(std::string_view name, std::string_view value) {
+  if (is_private(name, value)) secrets::remember_private(value);
+}
+
+std::string hide_secrets(std::string_view name, std::string_view text) {
+  if (names_secret(name)) return secrets::is_public(text) ? std::string(text) : secrets::kMask;
+  return secrets::with_hidden_parts(text, secrets::is_public_part);
 }
 
 std::string hide_secrets(std::string_view word) {
@@ -150,47 +228,30 @@ std::string hide_secrets(std::string_view word) {
          hide_secrets(word.substr(0, value), word.substr(value));
 }
 
-std::string seal_secrets(std::string_view setting, std::string_view value) {
-  static std::map<std::string, std::string, std::less<>> sealed;  // by reference
-  return secrets::replaced(setting, value, [&](std::string_view secret) {
-    if (secret.find(kSecretReference) != std::string_view::npos) return std::string(secret);
-    std::string first(kSecretReference);
-    for (const unsigned char c : setting)
-      first += secrets::is_in_word(c) ? static_cast<char>(std::toupper(c)) : '_';
-    std::string reference = first;
-    for (int n = 2; sealed.try_emplace(reference, secret).first->second != secret; ++n)
-      reference = fmt::format("{}_{}", first, n);
-    ::setenv(&reference[1], std::string(secret).c_str(), 1);
-    secrets::remember(secret);
-    return reference;
-  });
+std::string outline_of(std::string_view text) {
+  return secrets::with_hidden_parts(text, secrets::is_common);
 }
 
-Result<std::string> unseal_secrets(std::string_view setting, std::string value) {
-  for (size_t at = 0; (at = value.find(kSecretReference, at)) != std::string::npos;) {
-    size_t length = 1;
-    while (secrets::is_in_word(value[at + length])) ++length;
-    const std::string variable = value.substr(at + 1, length - 1);
-    const char* secret = std::getenv(variable.c_str());
-    if (secret == nullptr)
-      return input_error(fmt::format(
-          "{0}: results hold no credentials: expected --set {0}=VALUE or the variable {1}, found "
-          "neither",
-          setting, variable));
-    secrets::remember(secret);
-    value.replace(at, length, secret);
-    at += std::string_view(secret).size();
-  }
-  return value;
-}
-
-void note_secrets(std::string_view name, std::string_view value) {
-  std::vector<std::string_view> found = secrets::parts_of(value);
-  if (names_secret(name)) found.push_back(value);
+void note_secrets(std::string_view name, std::string_view text) {
+  std::vector<std::string_view> found = secret_parts(text);
+  if (names_secret(name)) found.push_back(text);
   // A description's placeholders and a script's variables are none.
-  for (const std::string_view secret : found)
-    if (!secret.starts_with('{') && !(secret.starts_with('$') && secret != value))
-      secrets::remember(secret);
+  for (const std::string_view part : found)
+    if (!part.starts_with('{') && !(part.starts_with('$') && part != text))
+      secrets::remember_part(part);
+  // As in ETCDCTL_USER=root:PASSWORD.
+  if (!name.empty() && !names_secret(name)) note_secrets("", fmt::format("{}={}", name, text));
+}
+
+void note_secrets(const std::vector<std::string>& command) {
+  std::string_view option;
+  for (const std::string_view word : command) {
+    note_secrets(word.starts_with('-') ? "" : option, word);
+    const size_t sign = word.find('=');
+    if (sign != std::string_view::npos && is_plain_word(word.substr(0, sign)))
+      note_secrets(word.substr(0, sign), word.substr(sign + 1));
+    option = word.starts_with('-') && is_plain_word(word) && sign == word.npos ? word : "";
+  }
 }
 
 bool knows_secrets() {
@@ -198,13 +259,16 @@ bool knows_secrets() {
   return !secrets::known.empty();
 }
 
-std::string mask_secrets(std::string text) { return secrets::masked(std::move(text), true); }
+std::string mask_secrets(std::string text) {
+  return secrets::masked(std::move(text), secrets::Strength::kWeak);
+}
 
 Value mask_secrets_in(const Value& value) {
   return with_changed_texts(value, [](std::string_view, std::string_view text) {
     const bool is_term =
         text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") == text.npos;
-    return secrets::masked(std::string(text), !is_term);
+    return secrets::masked(std::string(text),
+                           is_term ? secrets::Strength::kStrong : secrets::Strength::kWeak);
   });
 }
 

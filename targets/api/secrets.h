@@ -1,35 +1,59 @@
-// Keeps credentials out of stored files. Settings hold a reference to an environment variable in
-// their place, which child runs inherit. What a store prints is masked wherever it is stored.
+// Keeps credentials out of stored files.
 //
-// A credential is the value of a name such as `password`, or the part of a text that follows such a
-// name or the user of a URL. Any thread may call these, except seal_secrets().
+// A value from outside the description, such as a setting or a variable, is private as a whole or
+// not at all. A private setting is stored as a reference to an environment variable, which child
+// runs inherit. In the description's own text, only the parts that secret_parts.h finds are hidden.
+// Both are masked in what a store prints. Any thread may call these, except seal_secret().
 #pragma once
 
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "checkers/base/error.h"
 #include "checkers/base/value.h"
 
 namespace assay {
 
-inline constexpr std::string_view kSecretReference = "$ASSAY_SECRET_";
+// --- Values from outside the description
 
-bool names_secret(std::string_view name);
+// A reference is this, the rest of a variable's name, and perhaps kDigestMark with a digest.
+inline constexpr std::string_view kSecretReference = "$ASSAY_SECRET_";
+inline constexpr char kDigestMark = '#';
+
+// Anything but a word or a path is private, and so is a word under a name such as `password`. A
+// text in which references already stand for the credentials is not.
+bool is_private(std::string_view name, std::string_view value);
+
+// With *** for the value of "NAME=VALUE", if that is private.
+std::string hide_private(std::string_view setting);
+
+// Moves the value into this process's environment, and returns the reference.
+std::string seal_secret(std::string_view setting, const std::string& value);
+// The reverse, for each reference in the value. An input error if a variable is not set.
+Result<std::string> unseal_secrets(std::string_view setting, std::string value);
+// Empty unless the value is a reference that has one.
+std::string_view digest_in(std::string_view value);
+
+// From now on, this process masks the value if it is private.
+void note_private(std::string_view name, std::string_view value);
+
+// --- The description's own text
 
 // With *** for each credential or reference.
-std::string hide_secrets(std::string_view name, std::string_view value);
+std::string hide_secrets(std::string_view name, std::string_view text);
 // The same for a word of a command line, such as "db.password=x".
 std::string hide_secrets(std::string_view word);
+// The same, and for paths in their place too, so that it is equal on every machine.
+std::string outline_of(std::string_view text);
 
-// With a reference for each credential, which moves into this process's environment.
-std::string seal_secrets(std::string_view setting, std::string_view value);
-// The reverse. An input error if a variable is not set.
-Result<std::string> unseal_secrets(std::string_view setting, std::string value);
+// From now on, this process masks the credentials in the text or the command.
+void note_secrets(std::string_view name, std::string_view text);
+void note_secrets(const std::vector<std::string>& command);
 
-// From now on, this process masks the credentials that `value` holds.
-void note_secrets(std::string_view name, std::string_view value);
+// --- Masking
+
 bool knows_secrets();
 std::string mask_secrets(std::string text);
 Value mask_secrets_in(const Value& value);

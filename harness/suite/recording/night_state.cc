@@ -6,6 +6,7 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/json_text.h"
+#include "harness/plan/sealed_settings.h"
 #include "harness/suite/planning/purpose.h"
 #include "results/files/files.h"
 #include "results/files/schema.h"
@@ -155,6 +156,8 @@ std::vector<SuiteCell> NightState::repeats(const CertifyRequest& request,
     place_like(target_spec(request), spec);
     spec.code_coverage = false;  // the suite may be untraced, and a repeat owes no coverage
     auto plan = make_plan(spec);
+    // A reference may stand for what only an earlier night's profile had.
+    if (auto sealed = seal_settings(spec.target, spec.set); !sealed) plan = sealed.error();
     for (const FaultSpec& fault : spec.nemesis.value_or(std::vector<FaultSpec>()))
       if (request.unavailable_faults.contains(fault.kind))
         plan = input_error(request.unavailable_faults.at(fault.kind));

@@ -6,7 +6,7 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/json_text.h"
-#include "harness/plan/settings.h"
+#include "harness/plan/sealed_settings.h"
 #include "harness/signal_flag.h"
 #include "harness/suite/executing/on_slurm.h"
 #include "harness/suite/planning/probe.h"
@@ -41,7 +41,7 @@ Result<std::string> create_suite_folder(CertifyRequest& request, const CertifyOp
                       std::time(nullptr)));
 }
 
-// A suite that is resumed keeps its settings, but needs their credentials again.
+// A suite that is resumed keeps its settings, but needs the private ones again.
 Result<void> take_credentials(std::map<std::string, std::string> given, CertifyRequest& stored) {
   if (auto sealed = seal_settings(stored.target, given); !sealed) return sealed;
   for (const auto& [path, value] : given) {
@@ -61,16 +61,17 @@ Result<void> seal_request(CertifyRequest& request) {
   Result<void> sealed = seal_settings(request.target, request.settings);
   Profile& profile = request.profile;
   const auto json = parse_config(profile.text, profile.name);
-  if (!sealed || !json) return sealed;
+  if (!json) return sealed;
   const Value safe = with_changed_texts(*json, [&](std::string_view name, std::string_view text) {
     std::map<std::string, std::string> one{{std::string(name), std::string(text)}};
-    if (sealed && name.find('.') != name.npos) sealed = seal_settings(request.target, one);
+    if (name.find('.') != name.npos)
+      if (auto own = seal_settings(request.target, one); sealed) sealed = own;
     return one.begin()->second;
   });
-  if (!sealed || safe == *json) return sealed;
+  if (safe == *json) return sealed;
   profile.text = pretty_json(safe);
   for (ProfileCase& entry : profile.cases) (void)seal_settings(request.target, entry.spec.set);
-  return {};
+  return sealed;
 }
 
 Result<void> set_time_limit(CertifyRequest& request, Nanos limit) {

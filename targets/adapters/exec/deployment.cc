@@ -9,11 +9,11 @@
 
 #include "checkers/base/formatting.h"
 #include "targets/adapters/exec/daemon_faults.h"
-#include "targets/adapters/exec/described_claims.h"
+#include "targets/adapters/exec/described_secrets.h"
 #include "targets/adapters/exec/placeholders.h"
 #include "targets/adapters/exec/required_files.h"
 #include "targets/adapters/store_version.h"
-#include "targets/api/secrets.h"
+#include "targets/api/secret_parts.h"
 
 namespace assay::exec {
 namespace {
@@ -71,32 +71,6 @@ void add_files_named_in(const std::string& text, std::set<std::string>& files) {
       if (std::string path = text.substr(start, end - start); is_hashable(path))
         files.insert(std::move(path));
     }
-  }
-}
-
-// The credential that a setting hides. Planning needs none, so a missing one stays a reference.
-std::string real_setting(const Value& option, const std::string& name, std::string value) {
-  if (!takes_any_text(option)) return value;
-  if (const auto fallback = option["default"].as_text(); value == hide_secrets(name, fallback))
-    value = fallback;
-  const auto real = unseal_secrets(name, value);
-  if (real) note_secrets(name, *real);
-  return real ? *real : value;
-}
-
-// Its programs may print what they are given, or their whole environment.
-void note_secrets_of(const Description& d, std::vector<const Command*> commands) {
-  commands.insert(commands.end(), {&d.client, &d.status, &d.ready.command});
-  if (d.args) commands.push_back(&*d.args);
-  for (const DescribedFault& fault : d.faults)
-    commands.insert(commands.end(), {&fault.begin, &fault.end, &fault.verify});
-  for (const Command* command : commands)
-    note_secrets("", fmt::to_string(fmt::join(*command, " ")));
-  for (const ConfigFile& file : d.files) note_secrets("", file.text);
-  for (const auto& [name, text] : d.env) note_secrets(name, text);
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    const std::string_view text = *entry, name = text.substr(0, text.find('='));
-    note_secrets(name, text.substr(std::min(name.size() + 1, text.size())));
   }
 }
 

@@ -21,6 +21,7 @@
 #include "targets/agent/process/proc_fs.h"
 #include "targets/agent/process/send_signal.h"
 #include "targets/api/last_lines.h"
+#include "targets/api/secrets.h"
 
 namespace assay::exec {
 namespace {
@@ -226,7 +227,8 @@ struct Program::State : std::enable_shared_from_this<Program::State> {
     }
   }
 
-  void complain(std::string_view text) {
+  void complain(std::string_view printed) {
+    const std::string text = mask_secrets(std::string(printed));
     if (complaints && !complaints->path.empty() && complaints->bytes_left > 0) {
       const auto kept = text.substr(0, static_cast<size_t>(complaints->bytes_left));
       complaints->bytes_left -= static_cast<int64_t>(kept.size());
