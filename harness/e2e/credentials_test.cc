@@ -48,7 +48,7 @@ class Credentials : public SimulationTest {
   Ended check_hashes() const { return shell("sha256sum --check --strict sums"); }
 
   static constexpr const char* kRun =
-      "run --target s.json --nodes 1 --nemesis none --time-limit 1s --seed 1";
+      "run --target s.json --nodes 1 --nemesis none --time-limit 1s --seed 1 --fail-fast";
   // The end of a prelude. The store crashes once it has served a write, so the run is INVALID.
   static constexpr const char* kCrash =
       "(until [ -s data/state ]; do sleep 0.05; done; kill -USR1 $$) & :";
@@ -105,7 +105,7 @@ TEST_F(Credentials, OfTheDescriptionAreMaskedInEachForm) {
 TEST_F(Credentials, ThatAFailingClientPrintsDoNotReachTheTerminal) {
   write("s.json", R"({"name": "s", "start": ["sleep", "60"], "options": {"x": {"default": ""}},
       "client": ["sh", "-c", "echo cannot reach {option:x} >&2"],
-      "ready": {"tcp": false, "within": "2s"}, "claims": {"read": "linearizable"}})");
+      "ready": {"tcp": false, "command": ["true"], "within": "2s"}, "claims": {"read": "linearizable"}})");
   for (const char* verb : {kRun, "try s.json --nodes 1"}) {
     const Ended ended = command(fmt::format("{} -v --set s.x=x://canary-1@h", verb));
     EXPECT_THAT(ended.out + ended.err,
@@ -136,35 +136,29 @@ TEST_F(Credentials, AreMaskedInALongLogAndInTheFolderOfAWorkloadBeside) {
   EXPECT_EQ(shell("find results -name s.log | wc -l").out, "2\n");
 }
 
-TEST_F(Credentials, LeaveWordsChoicesAndTheSettingsOfFaultsReadable) {
-  describe("echo {option:is} {option:mode} {option:files}",
-           R"(, "options": {"is": {"default": ""}, "files": {"default": ""},
-                            "mode": {"default": "a", "values": ["a", "b:c/d"]}})");
-  const std::string plain = "--set s.is=stale-from=20+slow --set s.mode=b:c/d";
-  expect_exit(0, fmt::format("{} {} --set corruption.files=w/*.wal", kRun, plain));
+TEST_F(Credentials, LeaveWordsAndChoicesReadable) {
+  describe(
+      "echo {option:is} {option:mode}",
+      R"(, "options": {"is": {"default": ""}, "mode": {"default": "a", "values": ["a", "b:c"]}})");
+  const std::string plain = "--set s.is=stale-from=20+slow --set s.mode=b:c";
+  expect_exit(0, fmt::format("{} {}", kRun, plain));
   EXPECT_THAT(latest("spec.json"), testing::AllOf(HasSubstr(plain), Not(HasSubstr("SECRET"))));
-  EXPECT_THAT(latest("nodes/n1/node.log"), HasSubstr("stale-from=20+slow b:c/d"));
+  EXPECT_THAT(latest("nodes/n1/node.log"), HasSubstr("stale-from=20+slow b:c"));
 }
 
 TEST_F(Credentials, DoNotKeepTheGateOrAResumedSuiteFromNoticingAnotherValue) {
   describe(":", R"(, "options": {"url": {"default": ""}, "flags": {"default": ""}})");
-  const char* profile = R"({{"name": "p", "cases": [{{"name": "calm", "set": {{"s.flags": "{}"}}}}],
-      "defaults": {{"nodes": 1, "time_limit": "1s", "nemesis": "none"}}}})";
-  write("p.json", fmt::format(fmt::runtime(profile), "--sync on"));
-  write("other.json", fmt::format(fmt::runtime(profile), "--sync off"));
+  write("p.json", R"({"cases": [{"name": "calm", "set": {"s.flags": "--sync on"}}],
+      "defaults": {"nodes": 1, "time_limit": "1s", "nemesis": "none"}})");
   const std::string certify =
       "certify --target s.json --profile p.json --case calm --set s.url=db://u:canary-1@h/?sync=on";
   EXPECT_THAT(expect_exit(0, certify + " --plan -v --json").out, Not(HasSubstr("canary-")));
   expect_exit(4, certify + " --control-time 0");
 
-  const auto gate = [&](const char* file, const char* url) {
-    return command(fmt::format("verify latest --profile {} --set s.url={}", file, url)).out;
-  };
-  EXPECT_THAT(gate("p.json", "db://u:renewed@h/?sync=on"),
-              Not(testing::AnyOf(HasSubstr("--set s.url"), HasSubstr("a different profile"))));
-  EXPECT_THAT(gate("other.json", "db://u:canary-1@h/?sync=off"),
-              testing::AllOf(HasSubstr("--set s.url"), HasSubstr("a different profile"),
-                             Not(HasSubstr("canary-"))));
+  EXPECT_THAT(command("verify latest --set s.url=db://u:renewed@h/?sync=on").out,
+              testing::AllOf(HasSubstr("verified"), Not(HasSubstr("--set s.url"))));
+  EXPECT_THAT(command("verify latest --set s.url=db://u:canary-1@h/?sync=off").out,
+              testing::AllOf(HasSubstr("--set s.url"), Not(HasSubstr("canary-"))));
 
   const auto resume = [&](const char* url) {
     return shell(

@@ -128,6 +128,21 @@ void remember_private(std::string_view value) {
   for (const std::string_view part : secret_parts(value)) remember_part(part);
 }
 
+// With {} for each placeholder such as {option:user}, whose colon would look like that of a login.
+std::string without_placeholders(std::string text) {
+  const auto is_in_name = [](char c) { return is_in_word(c) || c == '-' || c == ':'; };
+  for (size_t at = 0; (at = text.find('{', at)) != kNowhere; ++at) {
+    const auto name = text.begin() + static_cast<ptrdiff_t>(at) + 1;
+    const auto end = std::find_if_not(name, text.end(), is_in_name);
+    if (text[at + 1] == '{') {
+      ++at;  // stands for a brace
+    } else if (end != text.end() && *end == '}') {
+      text.erase(name, end);
+    }
+  }
+  return text;
+}
+
 // Whether the reference is free for this value, or has it already.
 bool takes_value(const std::string& reference, const std::string& value) {
   const std::scoped_lock lock(mutex);
@@ -232,12 +247,13 @@ std::string outline_of(std::string_view text) {
   return secrets::with_hidden_parts(text, secrets::is_common);
 }
 
-void note_secrets(std::string_view name, std::string_view text) {
+void note_secrets(std::string_view name, std::string_view written) {
+  const std::string text = secrets::without_placeholders(std::string(written));
   std::vector<std::string_view> found = secret_parts(text);
-  if (names_secret(name)) found.push_back(text);
+  if (names_secret(name)) found.push_back(written);
   // A description's placeholders and a script's variables are none.
   for (const std::string_view part : found)
-    if (!part.starts_with('{') && !(part.starts_with('$') && part != text))
+    if (!part.starts_with('{') && !(part.starts_with('$') && part != written))
       secrets::remember_part(part);
   // As in ETCDCTL_USER=root:PASSWORD.
   if (!name.empty() && !names_secret(name)) note_secrets("", fmt::format("{}={}", name, text));

@@ -57,6 +57,11 @@ TEST(Secrets, OfACommandAreMaskedAlone) {
             "*** *** *** *** *** root --verbose comment");
 }
 
+TEST(Secrets, AreNoPartsOfPlaceholders) {
+  note_secrets({"db", "--user={option:account}", "pg://{option:role}:of-url-6@h"});
+  EXPECT_EQ(mask_secrets("account role of-url-6"), "account role ***");
+}
+
 TEST(PrivateValues, AreAllButWordsAndPaths) {
   for (const char* value :
        {"", "fast", "1.5", "20ms-50ms", "80%", "a+b,c", "stale-from=20+every=0.25+refuses=read",
