@@ -8,6 +8,7 @@
 #include "checkers/base/formatting.h"
 #include "checkers/base/json_text.h"
 #include "checkers/words.h"
+#include "harness/plan/sealed_settings.h"
 #include "harness/plan/spec.h"
 #include "harness/suite/certify/store_programs.h"
 #include "harness/suite/planning/allowed_gaps.h"
@@ -64,25 +65,16 @@ class GateCheck {
       demand(prefix + name, value(expected, name), value(found, name));
   }
 
-  // A certificate cannot say which credentials it had.
-  static bool is_stored_as(const std::string& profile, const std::string& stored) {
-    if (stored.find(kSecretReference) == std::string::npos) return profile == stored;
-    const auto hide = [](std::string_view name, std::string_view text) {
-      return hide_secrets(name, text);
-    };
-    const auto one = parse_config(profile, ""), other = parse_config(stored, "");
-    return one && other && with_changed_texts(*one, hide) == with_changed_texts(*other, hide);
-  }
-
+  // A value that differs from the stored one is not shown if it is private.
   Texts as_stored(Texts settings) const {
-    for (const Texts* stored : {&certificate_.settings, &certificate_.default_settings})
-      for (const auto& [name, value] : *stored) {
-        const bool is_secret =
-            value.find(kSecretReference) != value.npos || value.find("***") != value.npos;
-        if (is_secret && settings.contains(name) &&
-            hide_secrets(name, settings[name]) == hide_secrets(name, value))
-          settings[name] = value;
-      }
+    for (auto& [name, value] : settings) {
+      const Texts& stored = certificate_.settings.contains(name) ? certificate_.settings
+                                                                 : certificate_.default_settings;
+      if (stored.contains(name) && stands_for(stored.at(name), name, value))
+        value = stored.at(name);
+      else if (is_private(name, value))
+        value = "***";
+    }
     return settings;
   }
 
@@ -93,7 +85,7 @@ class GateCheck {
     demand(
         "--profile", profile->name,
         certificate_.profile + (certificate_.shard.empty() ? "" : ", part " + certificate_.shard));
-    if (profile->name == certificate_.profile && !is_stored_as(profile->text, request.profile.text))
+    if (profile->name == certificate_.profile && !stands_for_profile(request.profile.text, profile->text))
       demand("--profile", *gate_.profile, "a different profile of that name");
     return {};
   }
