@@ -92,7 +92,7 @@ class Concluder {
     worsen(kVacuous, "test cases were not run: ", runs_that_are(kNotRun));
     worsen(kVacuous, "negative controls were not detected: ", missed_controls());
     explain_vacuous_runs();
-    worsen(kVacuous, "not exercised: ", guarantees_that_are(kVacuous));
+    explain_vacuous_guarantees();
     explain_gaps();
     explain_avoided();
     if (conclusion_.verdict == kValid) explain_valid();
@@ -163,6 +163,13 @@ class Concluder {
       return;
     const auto first = std::ranges::find(runs_, Status::kVacuous, weight_of);
     if (!first->reason.empty()) conclusion_.reason += fmt::format(" ({})", first->reason);
+  }
+
+  void explain_vacuous_guarantees() {
+    if (!worsen(Status::kVacuous, "not exercised: ", guarantees_that_are(Status::kVacuous))) return;
+    const auto first =
+        std::ranges::find(conclusion_.guarantees, Status::kVacuous, &GuaranteeResult::status);
+    conclusion_.reason += fmt::format(" ({})", first->reason);
   }
 
   // The faults that are ruled out, required, and did not take effect anyway.

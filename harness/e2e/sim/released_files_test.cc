@@ -47,7 +47,7 @@ TEST_F(ReleasedFiles, CertificatesOfEveryReleaseVerifyAndTheirRunsRender) {
       EXPECT_EQ(command("report --html " + run.path().string()).code, 0) << run;
     }
   }
-  EXPECT_THAT(rules, testing::ElementsAre(1, 2, 3, 4, 5, 6, kRules));
+  EXPECT_THAT(rules, testing::ElementsAre(1, 2, 3, 4, 5, 6, 8, kRules));
   EXPECT_THAT(command("index .").out,
               HasSubstr(fmt::format("{} certificates, {} runs", folders.size(), runs)));
 }

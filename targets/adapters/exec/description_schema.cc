@@ -39,7 +39,7 @@ constexpr const char* kNodeMembers = R"json(
         "additionalProperties": false
       }
     },
-    "scratch": {"description": "glob patterns of files outside {folder}/data that hold no data", "type": "array", "items": {"type": "string"}},
+    "scratch": {"description": "glob patterns of files that hold no data; inside {folder}/data, only those that begin with data/ apply", "type": "array", "items": {"type": "string"}},
     "bootstrap": {"description": "runs on the first node once all are started, until it exits 0; {bootstrap} is what it prints", "$ref": "#/$defs/command"},
     "store_version": {"description": "prints the store's version, for certificates", "$ref": "#/$defs/command"},
     "version_min": {"description": "the oldest version that works, as store_version prints it", "type": "string"},
