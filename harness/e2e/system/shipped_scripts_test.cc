@@ -45,7 +45,8 @@ TEST(CiTemplates, PassKnownFailuresToEachStepAndUseOnlyItsOptions) {
 }
 
 // The first step that runs `verb`, as one line, with `program` in place of Assay.
-std::string step_of(const std::string& name, const std::string& verb, const std::string& program) {
+std::string template_step(const std::string& name, const std::string& verb,
+                          const std::string& program) {
   const std::string pattern =
       ">\n((?: +[^- #].*\n)*? +assay " + verb + " .*\n(?: +(?:--|\\$).*\n)*)";
   const auto steps = matches(template_text(name), pattern.c_str(), 1);
@@ -58,7 +59,7 @@ TEST(CiTemplates, PassTheAcceptedGapsToTheSuiteAndTheGate) {
   const ScratchFolder folder;
   for (const char* name : {"github-actions.yml", "github-release.yml", "gitlab-ci.yml"}) {
     for (const char* verb : {"certify", "verify"}) {
-      const std::string step = "sudo() { \"$@\"; }\n" + step_of(name, verb, "echo");
+      const std::string step = "sudo() { \"$@\"; }\n" + template_step(name, verb, "echo");
       EXPECT_THAT(shell("bash", "ALLOW_UNTESTED=kill,pause\n" + step, folder).out,
                   HasSubstr("--allow-untested kill,pause"))
           << name << ": " << step;
@@ -74,7 +75,7 @@ TEST(CiTemplates, PassOnTheVariablesThatSudoDrops) {
                               "set -eo pipefail; sudo() { env -i \"$@\"; }\n"
                               "export LD_LIBRARY_PATH='/a \"b\"' TMPDIR=/big OTHER=1\n"
                               "STORE_VARIABLES=UNSET,LD_LIBRARY_PATH,TMPDIR\n" +
-                                  step_of(name, "certify", "sh -c env sh"),
+                                  template_step(name, "certify", "sh -c env sh"),
                               folder);
     EXPECT_EQ(ended.code, 0) << ended.err;
     EXPECT_THAT(ended.out,
