@@ -1,5 +1,6 @@
 // A store in which every node writes, and the version with the highest stamp wins.
 #include <algorithm>
+#include <set>
 
 #include "harness/testing/oracle/replication.h"
 
@@ -32,6 +33,16 @@ void Replication::write_locally(int node, const Op& op, const Reply& reply) {
   }
   if (op.f == f::cas && op.value.as_array()[0] != old.value) return reply(refusal(op, "mismatch"));
   const Value value = op.f == f::cas ? op.value.as_array()[1] : op.value;
+  if (!value.is_null() && old.value.is_null() && found != member.versions.end()) {
+    std::set<std::pair<int, int64_t>> tombstones;  // by author and stamp
+    for (const Member& any : nodes_)
+      for (const Version& version : any.news)
+        if (version.key == op.key && version.value.is_null())
+          tombstones.emplace(version.author, version.stamp);
+    if ((conflicts.flaw == ConflictBug::kForeignTombstones && old.author != node) ||
+        (conflicts.flaw == ConflictBug::kSecondDeleteSticks && tombstones.size() > 1))
+      return reply(done);
+  }
   const int64_t bonus = conflicts.deletes_win && value.is_null() ? 1'000'000 : 0;
   const int64_t clock = to_ms(loop_.now()) + conflicts.skew * node;
   member.news.push_back(

@@ -56,5 +56,30 @@ TEST(ConflictOracle, AConvergingStoreIsValidUnlessItHasABug) {
   for (const Property& property : {correct, flawed, down}) property.report(last - first);
 }
 
+TEST(ConflictOracle, AWriteAfterADeleteHasSpreadIsKept) {
+  const auto [first, last] = seeds_to_run(12);
+  Property flawed{"a write that loses against an old delete is found, and named"};
+  for (uint64_t seed = first; seed <= last; ++seed) {
+    Design design = draw_converging_design(seed);
+    design.deletes = true;
+    design.conflicts.flaw =
+        seed % 2 == 0 ? ConflictBug::kForeignTombstones : ConflictBug::kSecondDeleteSticks;
+    Truth truth;
+    const auto certificate = certify_model(
+        design, seed, truth,
+        {.cases = {R"({"name": "churn", "workload": "churn", "rate": 150, "time_limit": "30s",
+                       "sequences": "both-sides-write,away-during-deletions"})"},
+         .replace_basic = true});
+    const std::string context = fmt::format("seed {} ({})", seed, to_string(design));
+    ASSERT_TRUE(certificate.ok()) << context << ": " << certificate.error().message;
+    const auto shows_it = [](const CertificateCell& cell) {
+      return std::ranges::count(cell.full_evidence().findings, "lost-write",
+                                &RunFinding::fingerprint) > 0;
+    };
+    flawed.expect(std::ranges::any_of(certificate->cells, shows_it), context);
+  }
+  flawed.report(last - first);
+}
+
 }  // namespace
 }  // namespace assay::oracle

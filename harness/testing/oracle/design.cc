@@ -316,7 +316,8 @@ std::string to_string(const Design& design) {
         conflicts.deletes_win ? ", deletes win" : "", conflicts.merges ? ", merges" : "",
         name_in(conflicts.flaw,
                 {"", "; arrival order", "; forgets deletions", "; the oldest wins",
-                 "; forgets on restart", "; needs a peer", "; stays down", "; drops adds"}));
+                 "; forgets on restart", "; needs a peer", "; stays down", "; drops adds",
+                 "; foreign tombstones", "; the second delete sticks"}));
   if (const auto& clients = design.clients)
     text +=
         fmt::format("; client programs{}{}{}{}", clients->route ? " that route" : "",

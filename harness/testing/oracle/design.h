@@ -162,6 +162,9 @@ enum class ConflictBug : uint8_t {
   kNeedsPeer,         // although it claims to be always available
   kStaysDown,         // the first node that restarts never serves again, but has lost nothing
   kDropsAdds,         // those that a peer has missed
+  // The test sets these two itself.
+  kForeignTombstones,   // a node drops a write if it has the tombstone of another node
+  kSecondDeleteSticks,  // every node drops a write once the key has been deleted twice
 };
 
 struct Conflicts {
