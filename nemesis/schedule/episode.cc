@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/base/formatting.h"
 #include "checkers/claims/fault_traits.h"
 #include "checkers/timeline/backoff.h"
 #include "nemesis/schedule/episode_plan.h"
@@ -559,9 +560,13 @@ Nanos Episode::deadline(const step::Await& await, Nanos now) const {
   }
   // A silent majority is given long enough to prove a liveness bug. Under partial connectivity
   // correct stores may stall too, so such a fault ends before that.
-  if (awaits_service(await, now))
-    return std::max(began + unavailable,
-                    std::min(began + shared_.outage.limit, shared_.outage.latest));
+  if (awaits_service(await, now)) {
+    // Nothing may be owed while a node catches up, which under load may never end.
+    const Nanos owed_from = shared_.view != nullptr ? shared_.view->progress_by(now) : began;
+    const Nanos proven = std::min(owed_from + unavailable, began + unavailable * 4);
+    return std::max(began + unavailable, std::min(std::max(proven, began + shared_.outage.limit),
+                                                  shared_.outage.latest));
+  }
   if (await.condition == Condition::kServing ||
       (await.condition == Condition::kWrites && !await.nodes.empty()))
     return began + unavailable;
@@ -578,11 +583,13 @@ void Episode::time_out(const step::Await& await) {
     return;
   }
   result_.reached = false;
-  // More faults on that node would show no more. A store that was not given all its time gets a
+  // More faults on that node would show no more. A majority that was not given all its time gets a
   // second chance.
   if (await.condition == Condition::kExercised && tests_takeover() &&
       (shared_.outage.must_fail_over ||
-       !shared_.waited_in_vain.insert(in_force_.front().kind).second))
+       !shared_.waited_in_vain
+            .insert(fmt::format("{} {}", in_force_.front().kind, fmt::join(majority_, ",")))
+            .second))
     cover_leader(in_force_.front(), Takeover::kSeen);
   // With fewer writes than intended the remaining steps are still worth running.
   abandoned_ =
