@@ -34,32 +34,32 @@
   <testcase classname="raft" name="Availability"></testcase>
   <testcase classname="raft" name="No crashes"></testcase>
   <testcase classname="raft" name="test case counter seed 1726776248"><system-out>counter: VALID. 
-assay rerun /TMP/runs/20270105T203653Z-counter-1726776248</system-out></testcase>
+assay rerun /TMP/runs/20270110T094226Z-counter-1726776248</system-out></testcase>
   <testcase classname="raft" name="test case counter.key-version seed 1726776248"><system-out>counter.key-version: VALID. 
-assay rerun /TMP/runs/20270105T203654Z-counter.key-version-1726776248</system-out></testcase>
+assay rerun /TMP/runs/20270110T094226Z-counter.key-version-1726776248</system-out></testcase>
   <testcase classname="raft" name="test case stale seed 4219228716">
     <failure type="invalid" message="p11 read 2 from n2, 213 ms after 3 was acknowledged to p18 by n3; n2 had been isolated since 1.4 s">p11 read 2 from n2, 213 ms after 3 was acknowledged to p18 by n3; n2 had been isolated since 1.4 s
 stale: INVALID. p11 read 2 from n2, 213 ms after 3 was acknowledged to p18 by n3; n2 had been isolated since 1.4 s
 fingerprint: stale-read
-assay rerun /TMP/runs/20270105T203654Z-stale-4219228716</failure>
+assay rerun /TMP/runs/20270110T094226Z-stale-4219228716</failure>
   <system-out>stale: INVALID. p11 read 2 from n2, 213 ms after 3 was acknowledged to p18 by n3; n2 had been isolated since 1.4 s
 fingerprint: stale-read
-assay rerun /TMP/runs/20270105T203654Z-stale-4219228716</system-out></testcase>
+assay rerun /TMP/runs/20270110T094226Z-stale-4219228716</system-out></testcase>
   <testcase classname="raft" name="test case control.content-hash seed 3178506096"><system-out>control.content-hash: detected, as expected. Negative control for Unique versions (V2). revision 8377189141529012905 was assigned to two accepted writes, by p5 (intent 1) and p9 (intent 5)
 fingerprint: divergent-history/tokens
-assay rerun /TMP/runs/20270105T203654Z-control.content-hash-3178506096</system-out></testcase>
+assay rerun /TMP/runs/20270110T094226Z-control.content-hash-3178506096</system-out></testcase>
   <testcase classname="raft" name="certificate">
     <failure type="invalid" message="in simulation, the store violates H4 (linearizable reads)">in simulation, the store violates H4 (linearizable reads)
 INVALID: in simulation, the store violates H4 (linearizable reads)
 failures by fingerprint:
   new: stale-read
     1 run, first: stale
-  for --known-failures, if this is one bug: [{&quot;symptoms&quot;: [&quot;stale-read&quot;], &quot;reason&quot;: &quot;not triaged&quot;}]
+  for --known-failures, if this is one bug: [{&quot;symptoms&quot;: [&quot;stale-read&quot;], &quot;max_keys&quot;: 2, &quot;reason&quot;: &quot;not triaged&quot;}]
 </failure>
   <system-out>INVALID: in simulation, the store violates H4 (linearizable reads)
 failures by fingerprint:
   new: stale-read
     1 run, first: stale
-  for --known-failures, if this is one bug: [{&quot;symptoms&quot;: [&quot;stale-read&quot;], &quot;reason&quot;: &quot;not triaged&quot;}]
+  for --known-failures, if this is one bug: [{&quot;symptoms&quot;: [&quot;stale-read&quot;], &quot;max_keys&quot;: 2, &quot;reason&quot;: &quot;not triaged&quot;}]
 </system-out></testcase>
 </testsuite>

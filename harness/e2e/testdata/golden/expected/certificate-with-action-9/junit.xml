@@ -55,9 +55,9 @@
 </error>
   </testcase>
   <testcase classname="raft" name="test case set seed 2256873943"><system-out>set: VALID. 
-assay rerun /TMP/runs/20270105T203657Z-set-2256873943</system-out></testcase>
+assay rerun /TMP/runs/20270110T094228Z-set-2256873943</system-out></testcase>
   <testcase classname="raft" name="test case action seed 1508663131"><system-out>action: VALID. 
-assay rerun /TMP/runs/20270105T203658Z-action-1508663131</system-out></testcase>
+assay rerun /TMP/runs/20270110T094228Z-action-1508663131</system-out></testcase>
   <testcase classname="raft" name="certificate">
     <error type="vacuous" message="in simulation, not tested: H1 (single committed history), H3 (no split brain), H4 (linearizable reads), H5 (quorum writes), V1 (commit before acknowledgement) and 8 more">in simulation, not tested: H1 (single committed history), H3 (no split brain), H4 (linearizable reads), H5 (quorum writes), V1 (commit before acknowledgement) and 8 more
 VACUOUS: in simulation, not tested: H1 (single committed history), H3 (no split brain), H4 (linearizable reads), H5 (quorum writes), V1 (commit before acknowledgement) and 8 more

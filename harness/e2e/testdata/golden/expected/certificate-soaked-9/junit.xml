@@ -55,9 +55,9 @@
 </error>
   </testcase>
   <testcase classname="raft" name="test case soak seed 4064981112"><system-out>soak: VALID. 
-assay rerun /TMP/runs/20270105T203655Z-soak-4064981112</system-out></testcase>
+assay rerun /TMP/runs/20270110T094227Z-soak-4064981112</system-out></testcase>
   <testcase classname="raft" name="test case filled seed 782276309"><system-out>filled: VALID. 
-assay rerun /TMP/runs/20270105T203656Z-filled-782276309</system-out></testcase>
+assay rerun /TMP/runs/20270110T094228Z-filled-782276309</system-out></testcase>
   <testcase classname="raft" name="certificate">
     <error type="vacuous" message="in simulation, not tested: H1 (single committed history), H3 (no split brain), H4 (linearizable reads), H5 (quorum writes), V1 (commit before acknowledgement) and 8 more">in simulation, not tested: H1 (single committed history), H3 (no split brain), H4 (linearizable reads), H5 (quorum writes), V1 (commit before acknowledgement) and 8 more
 VACUOUS: in simulation, not tested: H1 (single committed history), H3 (no split brain), H4 (linearizable reads), H5 (quorum writes), V1 (commit before acknowledgement) and 8 more
