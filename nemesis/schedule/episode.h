@@ -50,7 +50,7 @@ struct EpisodeContext {
   HistoryHeader header = {};
   const ClusterView* view = nullptr;                            // may be null
   std::map<std::string, LeaderCoverage, std::less<>> coverage;  // of kinds that must hit the leader
-  std::set<std::string> waited_in_vain;  // the kinds under which a takeover has once failed to come
+  std::set<std::string> waited_in_vain;  // each a kind, and a majority that did not take over
   LogMoments* moments = nullptr;
   ComparisonControl comparison;
   std::set<std::string> actions;           // the kinds that do not last
