@@ -117,10 +117,10 @@ TEST_F(Credentials, ThatAFailingClientPrintsDoNotReachTheTerminal) {
 TEST_F(Credentials, NeverChangeDataAndCostNoMemoryForIt) {
   describe(fmt::format("echo user $ADMIN_PASSWORD | tee data/users data/a.log beside.db a.log; "
                        "sha256sum $PWD/data/users $PWD/data/a.log $PWD/beside.db >{{bin}}/sums; "
-                       "truncate -s 64G data/segment; {}",
+                       "truncate -s 4G data/segment; {}",
                        kCrash),
            R"(, "logs": ["*.log", "data/a.log"])");
-  const Ended ended = shell(fmt::format("ADMIN_PASSWORD=admin assay {}", kRun));
+  const Ended ended = shell(fmt::format("ulimit -v 3000000; ADMIN_PASSWORD=admin assay {}", kRun));
   EXPECT_EQ(ended.code, 1) << ended.err;
   EXPECT_EQ(check_hashes().code, 0);
   EXPECT_EQ(latest("nodes/n1/data/users"), "user admin\n");

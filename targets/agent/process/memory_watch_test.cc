@@ -68,7 +68,8 @@ TEST(OutOfMemory, TheAgentReportsTheLimitOfItsJobBeforeTheExit) {
       });
     };
     EXPECT_FALSE(reports_shortage("kill -KILL $$"));
-    EXPECT_TRUE(reports_shortage("x=0123456789abcdef; while :; do x=$x$x; done"));
+    // It ends at 256 MiB, so that a limit without effect fails the test and not the machine.
+    EXPECT_TRUE(reports_shortage("x=0123456789abcdef; for i in $(seq 24); do x=$x$x; done"));
   }
   EXPECT_TRUE(ControlGroup::remove(name, "all").ok());
 }
