@@ -1,8 +1,8 @@
 // churn: unique values on hot and cold keys, with deletes.
 //
 // Hot keys are contended and expose ordering bugs, but a lost write is overwritten before anyone
-// misses it. Cold keys rarely change and are read again later, so data loss stays visible. A store that
-// converges also gets keys that are written again after their deletion (recreated_keys.h).
+// misses it. Cold keys rarely change and are read again later, so data loss stays visible. A store
+// that converges also gets keys that are written again after their deletion (recreated_keys.h).
 #include "workloads/churn.h"
 
 #include <algorithm>

@@ -45,7 +45,7 @@ const std::vector<Rule>& rules() {
       {"workloads/", {"workloads/", "checkers/"}},
       {"targets/api/", above_histories({})},
       {"targets/encoding/", {}},
-      {"targets/digest/", {"checkers/base/error.h"}},
+      {"targets/digest/", {"checkers/base/error.h", "checkers/base/formatting.h"}},
       {"targets/asio/", {"targets/api/loop.h"}},
       {"targets/stores/raft/core/", {}},
       {"targets/stores/kv/service/", {}},
@@ -374,6 +374,7 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"harness/plan/notes.cc", {"membership"}},                // a topic in a sentence
       {"checkers/cluster/minority_silence.cc", {"partition"}},  // a noun that is counted
       {"checkers/program/step_source.cc", {"reset"}},           // a member of a request
+      {"targets/api/session_end.h", {"reset"}},                 // a class of errors
       // Members of a description.
       {"targets/adapters/exec/described_groups.cc", {"membership"}},
       {"targets/adapters/exec/description.cc", {"membership"}},

@@ -83,12 +83,16 @@ Rows failure_facts(const Certificate& certificate, const Failure& failure, size_
     runs += Line(i == 0 ? "" : ", ") + run_link(failure.runs[i].name, failure.runs[i].run_folder);
   if (failure.runs.size() > max) runs += fmt::format(" and {} more", failure.runs.size() - max);
   const int64_t keys = failure.example.keys;
+  // A consequence leads with its own, because its cause may be known.
+  std::vector<std::string> names = failure.fingerprints;
+  std::ranges::stable_partition(names,
+                                [&](const auto& one) { return one == failure.example.name(); });
   return {{Line("Cause"), Line(cause_sentence(certificate, failure))},
           {Line("Extent"), Line(keys > 1 ? counted(keys, "key", "keys") + " in that run" : "")},
           {Line("Also"), Line(first_of(others, max))},
           {Line("Breaks"), Line(first_of(broken, max + 1))},
           {Line("Seen in"), runs},
-          {Line("Fingerprint"), Line(first_of(failure.fingerprints, max))}};
+          {Line("Fingerprint"), Line(first_of(names, max))}};
 }
 
 // A terminal has room for the whole of the first failure only.

@@ -167,7 +167,8 @@ TEST_F(Assessed, SequencesAimReadOnlyTransactions) {
 }
 
 TEST_F(Assessed, AKnownFailureDoesNotExcuseAFaultThatNeverTookEffect) {
-  write("known.json", R"([{"symptoms": ["watch/bookmarkable"], "reason": "known"}])");
+  write("known.json",
+        R"([{"symptoms": ["watch/bookmarkable", "watch/reliable"], "reason": "known"}])");
   const Ended ended = certify(
       R"({"name": "dud", "workload": "watch", "nemesis": "messages:all", "time_limit": "12s", "set": {"messages.type": "snapshot-chunk"}})",
       "--set sim.bug=watch-progress-ahead --known-failures known.json");

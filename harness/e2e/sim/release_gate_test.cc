@@ -283,7 +283,9 @@ TEST_F(Gate, AnEntryForStaleReadsExcusesNoLostWrite) {
 TEST_F(Gate, AcceptsOnlyTheKnownFailuresThatItIsGiven) {
   const std::string bug = "--set sim.bug=watch-progress-ahead",
                     known = bug + " --known-failures k.json";
-  write("k.json", R"([{"symptoms": ["watch/bookmarkable"], "reason": "r"}])");
+  write(
+      "k.json",
+      R"([{"symptoms": ["watch/bookmarkable"], "secondary": ["watch/reliable"], "reason": "r"}])");
   certify(0, known);
   EXPECT_THAT(gate(0, known), HasSubstr("apart from the known failures, it is VALID\n"));
   EXPECT_THAT(gate(5, bug), HasSubstr("expected valid, found invalid"));

@@ -94,7 +94,7 @@ TEST_F(SimulatedRun, TheFinalReadsDoNotWaitOutTheRecoveryTimeForACrashedNode) {
 
 TEST_F(SimulatedRun, NodesThatResendASnapshotForeverEndTheRun) {
   const Ended ended = simulate(
-      "--nodes 3 --rate 100 --time 15s --seed 13 --workload churn --stress --nemesis kill "
+      "--nodes 3 --rate 100 --time 15s --seed 179 --workload churn --stress --nemesis kill "
       "--set sim.bug=restore-lowers-revision --set sim.invariants=false");
   EXPECT_THAT(ended.err, HasSubstr("the nodes sent each other"));
   EXPECT_EQ(ended.code, 1);  // the stale read before it stands

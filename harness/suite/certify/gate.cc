@@ -85,7 +85,8 @@ class GateCheck {
     demand(
         "--profile", profile->name,
         certificate_.profile + (certificate_.shard.empty() ? "" : ", part " + certificate_.shard));
-    if (profile->name == certificate_.profile && !stands_for_profile(request.profile.text, profile->text))
+    if (profile->name == certificate_.profile &&
+        !stands_for_profile(request.profile.text, profile->text))
       demand("--profile", *gate_.profile, "a different profile of that name");
     return {};
   }

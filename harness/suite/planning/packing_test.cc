@@ -246,7 +246,7 @@ TEST_F(PackingTest, ACertificateCountsThePacksFaultsOnceAndEachOfItsTestCases) {
 TEST_F(PackingTest, AKnownFailureHoldsInAPackOnlyIfItNamesAllItsCases) {
   RunEvidence run = testing_evidence::failing(testing_evidence::violation("durable"), "pack.a");
   run.purpose.packed = {"a", "b"};
-  KnownFailures known{.entries = {{.fingerprint = "*", .reason = "ticket", .symptoms = {"*"}}}};
+  KnownFailures known{.entries = {{.fingerprint = "lost-write", .reason = "ticket"}}};
   known.entries[0].cases = {"a", "b"};
   EXPECT_TRUE(without_excused(run, known).findings.empty());
   known.entries[0].cases = {"b"};

@@ -1,7 +1,7 @@
 #include "harness/testing/oracle/model_copies.h"
 
 #include <algorithm>
-#include <ranges>
+#include <span>
 
 #include "checkers/history/fill_records.h"
 
@@ -80,7 +80,7 @@ void ModelCopies::back_up(int number) {
     return design_.flaw == CopyBug::kBackupIsEmpty ||
            (design_.flaw == CopyBug::kBackupSkipsCas && swapped_.contains(key)) ||
            (design_.flaw == CopyBug::kBackupSkipsWorkload &&
-            std::ranges::count(workload_keys_ | std::views::drop(spared), key) > 0);
+            std::ranges::count(std::span(workload_keys_).subspan(spared), key) > 0);
   };
   has_forgotten_ |= has_final_reads_ && design_.flaw == CopyBug::kLastActionForgets;
   const Nanos instant = any_time();

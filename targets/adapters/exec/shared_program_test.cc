@@ -32,8 +32,7 @@ class SharedProgramTest : public testing::Test {
   using Pending = std::shared_ptr<std::optional<Op>>;
 
   std::shared_ptr<SharedProgram> program_of(std::vector<std::string> argv) {
-    ExecClientOptions options{
-        .errors = std::make_shared<ErrorTable>(), .concurrent = true};
+    ExecClientOptions options{.errors = std::make_shared<ErrorTable>(), .concurrent = true};
     options.program.child.argv = std::move(argv);
     return std::make_shared<SharedProgram>(loop_, [options] { return options; });
   }

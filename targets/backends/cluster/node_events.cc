@@ -69,8 +69,9 @@ void ClusterState::listen(int node) {
     // A custom fault that may end the store may use up the memory on purpose.
     for (const Member& member : state->members)
       if (!member.allow_exit.empty()) return;
-    state->options.hooks.lost(environment_error("out of memory on " + state->name(node) + ": " + why +
-                                                "; give the job, container or machine more memory"));
+    state->options.hooks.lost(
+        environment_error("out of memory on " + state->name(node) + ": " + why +
+                          "; give the job, container or machine more memory"));
   };
   members[node].hand->set_events(std::move(events));
 }
