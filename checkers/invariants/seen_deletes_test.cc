@@ -137,7 +137,7 @@ class Replicas {
       return restarts(node);
     }
     Change change{choice < 17 ? 0 : static_cast<int>(changes_.size()) + 1, state,
-                  node * 20 + std::ssize(changes_), rng_.next()};
+                  int64_t{node} * 20 + std::ssize(changes_), rng_.next()};
     for (const size_t old : state) change.stamp = std::max(change.stamp, changes_[old].stamp + 1);
     state.insert(changes_.size());
     synced_[node] = state;

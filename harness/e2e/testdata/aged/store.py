@@ -69,7 +69,8 @@ def dump() -> list[list[Any]]:
     if flaw == "backup-empty" or flaw == "first-backup-empty" and backups == 1:
         return []
     if flaw == "backup-cuts-values":
-        return [[key, value[:10_000] if isinstance(value, str) else value, how] for key, value, how in copy]
+        return [[key, value[:10_000] if isinstance(value, str) else value, how]
+                for key, value, how in copy]
     return [row for row in copy if flaw != "backup-skips-cas" or row[2] != "cas"]
 
 
