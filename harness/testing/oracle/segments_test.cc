@@ -105,6 +105,13 @@ bool met_its_goals(const FinishedRun& soak) {
          std::ranges::none_of(verdict->counts, [](const auto& kind) { return kind.second == 0; });
 }
 
+KnownFailure entry_for_every_flaw() {
+  KnownFailure entry{.fingerprint = "crash: *", .reason = "ticket", .symptoms = {"crash: *"}};
+  for (const AnomalyKind& kind : anomaly_kinds())
+    entry.symptoms.emplace_back(kind.fingerprint.empty() ? kind.check : kind.fingerprint);
+  return entry;
+}
+
 TEST(SegmentOracle, ASoakIsJudgedAsARunIs) {
   const auto [first, last] = seeds_to_run(40);
   Property correct{"a soak passes a correct store"},
@@ -115,8 +122,7 @@ TEST(SegmentOracle, ASoakIsJudgedAsARunIs) {
     const WayToRun way = plain_way(seed, true);
     std::vector<FinishedRun> runs;
     Asked asked = way.asked(runs);
-    if (seed % 2 == 0)
-      asked.known.entries = {{.fingerprint = "*", .reason = "ticket", .symptoms = {"*"}}};
+    if (seed % 2 == 0) asked.known.entries = {entry_for_every_flaw()};
     Truth truth;
     const auto certificate = certify_model(way.design, seed, truth, asked);
     ASSERT_TRUE(certificate.ok()) << seed << ": " << certificate.error().message;
