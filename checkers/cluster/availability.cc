@@ -403,7 +403,7 @@ class ProgressCheck {
     const std::vector<std::string> nodes{name_of(one.node)};
     if (std::ranges::count(verdict_.anomalies, nodes, &Anomaly::nodes) > 0) return;
     // If others serve what this node does not, the links among them explain nothing.
-    ClusterTimeline timeline = timeline_;
+    ClusterTimeline timeline = apart_from_crashed_peers(history_, timeline_, one.node, one.end);
     if (one.served_elsewhere && !one.node.empty() && !topology_.has_groups())
       std::erase_if(timeline.backoffs, [&](const FaultInterval& backoff) {
         return backoff.cut.front().first != one.node && backoff.cut.front().second != one.node;

@@ -45,7 +45,8 @@ class Readable : public Checker {
     const std::string text = fmt::format("no node returned {} of {} in the final reads, such as {}",
                                          unread.size(), asked, *unread.begin());
     const std::optional<Operation> rejected = rejected_read(history, finals);
-    report_unmet(history, cluster_timeline(history),
+    report_unmet(history,
+                 apart_from_crashed_peers(history, cluster_timeline(history), {}, finals.end),
                  {.what = text,
                   .begin = finals.progress,
                   .end = finals.end,

@@ -155,6 +155,27 @@ void report_unmet(const History& history, const ClusterTimeline& timeline, Short
   report_shortfall(history, shortfall, verdict);
 }
 
+ClusterTimeline apart_from_crashed_peers(const History& history, ClusterTimeline timeline,
+                                         Symbol node, Nanos time) {
+  const std::vector<NodeExit> exits = node_exits(history);
+  const auto has_crashed = [&](Symbol victim) {
+    return std::ranges::any_of(
+        exits, [&](const NodeExit& exit) { return exit.node == victim && !exit.expected; });
+  };
+  if (std::ranges::all_of(exits, &NodeExit::expected)) return timeline;
+  timeline.end = time;
+  const std::vector<OwedSpan> spans =
+      owed(history.header(), Topology(history.header()), timeline, OwedService::kWrites);
+  if (spans.empty() || spans.back().end < time ||
+      (!node.empty() && std::ranges::count(spans.back().quorum, node) == 0))
+    return timeline;
+  for (FaultInterval& fault : timeline.faults)
+    if (fault.healed_at == kNever && !fault.of_links() && !fault.victims.empty() &&
+        std::ranges::all_of(fault.victims, has_crashed))
+      fault.healed_at = spans.back().begin;
+  return timeline;
+}
+
 void advise_on_slow_return(const History& history, Symbol node, Verdict& verdict) {
   std::vector<FaultInterval> faults = fault_intervals(history);
   std::erase_if(faults, [&](const FaultInterval& fault) {

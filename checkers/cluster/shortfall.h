@@ -29,6 +29,12 @@ void report_shortfall(const History& history, const Shortfall& shortfall, Verdic
 void report_unmet(const History& history, const ClusterTimeline& timeline, Shortfall shortfall,
                   Nanos allowed, Verdict& verdict);
 
+// A node that has crashed and stays down leaves its own audit undecided. It does not excuse a
+// majority that must serve without it, or a known crash would hide their outage. If one stands at
+// `time`, with `node` in it unless that is empty, the crash counts as healed from when it stood.
+ClusterTimeline apart_from_crashed_peers(const History& history, ClusterTimeline timeline,
+                                         Symbol node, Nanos time);
+
 // For a node that was slow to serve after its last restart or action: names that, the time that it
 // took, and the claim that allows it. Adds nothing for any other node.
 void advise_on_slow_return(const History& history, Symbol node, Verdict& verdict);

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <set>
 
 #include "checkers/base/formatting.h"
 #include "harness/testing/oracle/testing_certify.h"
@@ -104,13 +105,15 @@ bool lacks_required_fault(const Night& night) {
 // The second flaw follows the listed one in the same run and on the same keys, where it looks most
 // like a consequence.
 TEST(KnownFailureOracle, AnEntryExcusesNeitherAnotherFlawNorAGap) {
-  const auto [first, last] = seeds_to_run(8);
+  const auto [first, last] = seeds_to_run(6);
   Property by_run{"run fails if the other flaw showed"},
       by_certify{"certify fails if the other flaw showed"},
       by_verify{"verify refuses if the other flaw showed, whatever gaps it accepts"},
       gap_by_certify{"certify fails if a required fault went untested"},
       gap_by_verify{"verify refuses if a required fault went untested"};
-  for (uint64_t seed = first; seed <= last; ++seed) {
+  std::set<uint64_t> seeds{125, 286};  // the majority stops just after a known crash
+  for (uint64_t seed = first; seed <= last; ++seed) seeds.insert(seed);
+  for (const uint64_t seed : seeds) {
     Rng rng = Rng(seed).stream("two flaws");
     Design design = draw_with_brief_flaw(rng);
     const std::string entries = proposals_of(night_of(design, seed, {}, true).certificate);
