@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <charconv>
 #include <cstdlib>
 #include <map>
 #include <mutex>
@@ -106,13 +107,32 @@ void remember(std::string_view secret, Strength at_most = Strength::kStrong) {
   entry.strength = std::max(entry.strength, strength);
 }
 
+// As a store reads a part of a URL.
+std::string percent_decoded(std::string_view text) {
+  std::string plain;
+  for (size_t at = 0; at < text.size(); ++at) {
+    const std::string_view digits = text.substr(at + 1, 2);
+    unsigned char byte = 0;
+    const bool is_escape =
+        text[at] == '%' && digits.size() == 2 &&
+        std::from_chars(digits.begin(), digits.end(), byte, 16).ptr == digits.end();
+    plain += is_escape ? static_cast<char>(byte) : text[at];
+    if (is_escape) at += digits.size();
+  }
+  return plain;
+}
+
 // A store may take a value apart, and print only one piece.
 void remember_with_pieces(std::string_view secret) {
   remember(secret);
+  remember(percent_decoded(secret));
   for (const std::string_view word : split_at(" \t\r\n=;,&\"'", secret)) {
     if (is_plain_path(word)) continue;
     for (const std::string_view piece : split_at("/:@?#()[]{}<>|", word))
-      if (could_be_token(piece)) remember(piece, Strength::kWeak);
+      if (could_be_token(piece)) {
+        remember(piece, Strength::kWeak);
+        remember(percent_decoded(piece), Strength::kWeak);
+      }
   }
 }
 

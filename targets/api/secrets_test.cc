@@ -95,6 +95,11 @@ TEST(PrivateValues, AreMaskedWholeAndInPiecesButTheirOrdinaryWordsStay) {
             "postgres 10.77.0.1 5432 verify-full: bad ***");
 }
 
+TEST(PrivateValues, AreMaskedAfterTheStoreHasDecodedTheirUrl) {
+  note_private("s.x", "https://bob:Zq8%40Hx41@db/p?sig=Yt7%2FKd93%3d");
+  EXPECT_EQ(mask_secrets("login Zq8@Hx41, signed Yt7/Kd93="), "login ***, signed ***");
+}
+
 TEST(PrivateValues, LeaveTheNamesInAHistoryAlone) {
   note_private("db.x", "--seeds db-east-1:7000");
   EXPECT_EQ(mask_secrets_in(Value::array({"db-east-1"})).to_json(), R"(["db-east-1"])");
