@@ -20,10 +20,11 @@ bool goes_with_its_cause(const RunFinding& finding, const RunEvidence& run,
          });
 }
 
+// Also outside its limits, because nobody should then be told to remove the entry.
 bool was_seen(const KnownFailure& entry, std::span<const RunEvidence> runs) {
   return std::ranges::any_of(runs, [&](const RunEvidence& run) {
     return !run.control_for && std::ranges::any_of(run.findings, [&](const RunFinding& finding) {
-      return lists(entry, finding, run);
+      return is_symptom_of(entry, finding.name());
     });
   });
 }

@@ -101,6 +101,7 @@ TEST(FailureSummary, SaysWhichLimitMakesAListedSymptomNew) {
   const KnownFailures known{{{.fingerprint = "lost-write", .max_keys = 1}}};
   EXPECT_THAT(failures_text(summarize_failures(runs, known)),
               HasSubstr(R"(showed on 2 keys outside the "max_keys" of its entry)"));
+  EXPECT_THAT(summarize_failures(runs, known), testing::SizeIs(1)) << "the entry was seen";
 }
 
 TEST(FailureSummary, EachEntryThatListsAFindingWasSeen) {

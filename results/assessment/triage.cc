@@ -17,10 +17,6 @@ bool is_among(const std::vector<std::string>& symptoms, const std::string& name)
   });
 }
 
-bool is_symptom_of(const KnownFailure& entry, const std::string& name) {
-  return entry.symptoms.empty() ? entry.fingerprint == name : is_among(entry.symptoms, name);
-}
-
 // The field of the entry that rules the finding out; nullptr if there is none.
 const char* exceeded_limit(const KnownFailure& entry, const RunFinding& finding,
                            const RunEvidence& run) {
@@ -65,6 +61,10 @@ std::set<std::string> faults_before(const RunFinding& finding, const RunEvidence
     if (fault.took_effect > 0 && (fault.first == kNever || fault.first <= finding.time))
       kinds.insert(fault.kind);
   return kinds;
+}
+
+bool is_symptom_of(const KnownFailure& entry, const std::string& name) {
+  return entry.symptoms.empty() ? entry.fingerprint == name : is_among(entry.symptoms, name);
 }
 
 bool lists(const KnownFailure& entry, const RunFinding& finding, const RunEvidence& run) {

@@ -21,6 +21,9 @@ bool is_crash_pattern(const std::string& symptom);
 // The kinds of fault that took effect in the run and began before the finding.
 std::set<std::string> faults_before(const RunFinding& finding, const RunEvidence& run);
 
+// Whatever its limits.
+bool is_symptom_of(const KnownFailure& entry, const std::string& name);
+// Within them, and perhaps as a secondary symptom.
 bool lists(const KnownFailure& entry, const RunFinding& finding, const RunEvidence& run);
 // The entry that lists a finding, preferring one that has not expired; nullptr if there is none.
 const KnownFailure* entry_for(const RunFinding& finding, const RunEvidence& run,
