@@ -166,6 +166,7 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
     result_.took_effect |= in_force_.back().bit;
     if (is_owed_under(shared_.header, {in_force_.back()})) result_.left_majority.emplace(kind);
     cover_leader(in_force_.back(), Takeover::kNotSeen);
+    if (faults_started_ == 0) count_only_shard_of(in_force_.back());
     // A step that did not wait for this start has counted answers from before the fault.
     shared_.traffic.restart_tally();
     ++faults_started_;
@@ -179,6 +180,16 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
   const bool leader_lost = faults_started_ == 1 && owed_ && leader_before_ >= 0 &&
                            std::ranges::count(majority_, leader_before_) == 0;
   leader_lost_ = leader_lost ? context.now : kNever;
+}
+
+// Other shards go on serving, which says nothing of the one whose nodes were named.
+void Episode::count_only_shard_of(const FaultInterval& fault) {
+  const Topology& topology = shared_.cluster.topology();
+  std::set<int> groups;
+  for (const Symbol victim : fault.victims) groups.insert(topology.group_of(victim));
+  if (shared_.actions.empty() && groups.size() == 1 && *groups.begin() == group_ &&
+      topology[group_].shard > 0)
+    shared_.traffic.count_only(group_);
 }
 
 void Episode::cover_leader(const FaultInterval& fault, Takeover takeover) {
@@ -400,6 +411,9 @@ void Episode::observe(Nanos now) {
   const Tally served = shared_.traffic.tally(majority_);
   if (served.ok > current_.ok && current_.ok < kServed) current_.progress = now;
   current_.ok = served.ok;
+  const bool all_run =
+      std::ranges::all_of(majority_, [this](int node) { return shared_.cluster.runs(node); });
+  current_.saw_restart |= std::exchange(current_.lacks_node, !all_run) && all_run;
   if (served.writes_ok > 0 && !std::exchange(current_.wrote, true)) current_.progress = now;
   if (served.writes_ok > 0 && leader_lost_ != kNever) {
     result_.failover = now - std::exchange(leader_lost_, kNever);
@@ -561,9 +575,11 @@ Nanos Episode::deadline(const step::Await& await, Nanos now) const {
   // A silent majority is given long enough to prove a liveness bug. Under partial connectivity
   // correct stores may stall too, so such a fault ends before that.
   if (awaits_service(await, now)) {
-    // Nothing may be owed while a node catches up, which under load may never end.
+    // Nothing may be owed while a node starts again or catches up, which may never end.
     const Nanos owed_from = shared_.view != nullptr ? shared_.view->progress_by(now) : began;
-    const Nanos proven = std::min(owed_from + unavailable, began + unavailable * 4);
+    const Nanos longest = began + unavailable * 4;
+    const Nanos proven =
+        current_.saw_restart ? longest : std::min(owed_from + unavailable, longest);
     return std::max(began + unavailable, std::min(std::max(proven, began + shared_.outage.limit),
                                                   shared_.outage.latest));
   }

@@ -98,6 +98,7 @@ class Episode final : public Generator {
     int ok = 0;
     int writes_ok = 0;
     bool wrote = false;
+    bool lacks_node = false, saw_restart = false;  // in the majority
     bool overdue = false;  // an outage has exceeded the stall limit, and is being measured
     Nanos next_sample;
     bool invoked = false;
@@ -132,6 +133,7 @@ class Episode final : public Generator {
   bool has_owed_outage(Nanos now) const;
   bool awaits_service(const step::Await& await, Nanos now) const;
   bool tests_takeover() const;
+  void count_only_shard_of(const FaultInterval& fault);
   void cover_leader(const FaultInterval& fault, Takeover takeover);
   NodeSet entrances_to(const NodeSet& nodes) const;
   bool all_serve() const;

@@ -65,6 +65,17 @@ TEST(VerdictOracle, ChangingClustersAgreeWithTheModel) {
   compare_with_model(draw_changing_design, first, last);
 }
 
+// A node of a shard is struck by its name, and in the others a majority restarts under the fault.
+TEST(VerdictOracle, AFaultLastsUntilACorrectStoreHasTakenOver) {
+  for (const uint64_t seed : {109, 113, 187}) {
+    Truth truth;
+    const auto certificate = certify_model(draw_changing_design(seed), seed, truth);
+    ASSERT_TRUE(certificate.ok()) << certificate.error().message;
+    EXPECT_EQ(certificate->verdict(), Status::kValid)
+        << "seed " << seed << ": " << certificate->assessment.actual.reason;
+  }
+}
+
 TEST(VerdictOracle, ABrokenClientNeitherBlamesNorPassesAStore) {
   for (uint64_t seed = 1; seed <= 4; ++seed) {
     const Design design{.shape = Shape::kQuorum,
