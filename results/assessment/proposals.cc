@@ -47,9 +47,9 @@ int64_t most_keys(const Occurrences& seen) {
   return most;
 }
 
-void add_secondary(const Occurrences& consequences, KnownFailure& entry) {
-  for (const std::string& name : names_of(consequences))
-    if (std::ranges::count(entry.symptoms, name) + std::ranges::count(entry.secondary, name) == 0)
+void add_secondary(const Occurrences& seen, KnownFailure& entry) {
+  for (const std::string& name : names_of(seen))
+    if (!is_symptom_of(entry, name) && std::ranges::count(entry.secondary, name) == 0)
       entry.secondary.push_back(name);
 }
 
@@ -106,21 +106,23 @@ std::optional<KnownFailure> entry_of(const Failure& failure, const Occurrences& 
   return entry;
 }
 
-std::optional<Proposal> extension_of(const KnownFailure& listed, const Occurrences& unlisted) {
-  Occurrences consequences;
-  for (const Occurrence& one : unlisted) {
-    const auto is_listed_cause = [&](const RunFinding& cause) {
-      return !cause.consequence && cause.fingerprint == one.finding->fingerprint &&
-             lists(listed, cause, *one.run);
-    };
-    if (one.finding->consequence && std::ranges::any_of(one.run->findings, is_listed_cause))
-      consequences.push_back(one);
-  }
-  if (consequences.empty()) return std::nullopt;
-  KnownFailure entry = listed;
-  add_secondary(consequences, entry);
-  if (entry.max_keys > 0) entry.max_keys = std::max(entry.max_keys, most_keys(consequences));
-  return Proposal{names_of(consequences).front(), std::move(entry)};
+// Whether it is the entry's own bug, on more keys or with a further consequence.
+bool outgrows(KnownFailure entry, const Occurrence& one) {
+  entry.max_keys = 0;
+  return std::ranges::any_of(one.run->findings, [&](const RunFinding& other) {
+    const bool is_cause = one.finding->consequence && !other.consequence &&
+                          other.fingerprint == one.finding->fingerprint;
+    return (is_cause || &other == one.finding) && lists(entry, other, *one.run);
+  });
+}
+
+// It keeps the other limits, which an entry of its own would lack.
+Proposal extension_of(KnownFailure entry, const Occurrences& seen) {
+  add_secondary(seen, entry);
+  if (entry.max_keys > 0) entry.max_keys = std::max(entry.max_keys, most_keys(seen));
+  Occurrences causes = seen;
+  std::erase_if(causes, [](const Occurrence& one) { return one.finding->consequence; });
+  return {names_of(causes.empty() ? seen : causes).front(), std::move(entry)};
 }
 
 }  // namespace
@@ -128,14 +130,17 @@ std::optional<Proposal> extension_of(const KnownFailure& listed, const Occurrenc
 
 std::vector<Proposal> propose_entries(std::span<const RunEvidence> runs,
                                       const KnownFailures& known) {
-  const proposals::Occurrences unlisted = proposals::unlisted_findings(runs, known);
+  proposals::Occurrences unlisted = proposals::unlisted_findings(runs, known);
   std::vector<Proposal> all;
+  for (const KnownFailure& listed : known.entries) {
+    const auto its = std::ranges::stable_partition(
+        unlisted, [&](const Occurrence& one) { return !proposals::outgrows(listed, one); });
+    if (!its.empty()) all.push_back(proposals::extension_of(listed, {its.begin(), its.end()}));
+    unlisted.erase(its.begin(), its.end());
+  }
   for (const Failure& failure : group_failures(runs, known))
     if (const auto entry = proposals::entry_of(failure, unlisted))
       all.push_back({entry->fingerprint, *entry});
-  for (const KnownFailure& listed : known.entries)
-    if (auto extension = proposals::extension_of(listed, unlisted))
-      all.push_back(std::move(*extension));
   return all;
 }
 

@@ -16,7 +16,7 @@ struct Proposal {
   KnownFailure entry;
 };
 
-// One for each new failure, and one to replace each entry whose failure had new consequences.
+// One to replace each entry that its bug has outgrown, and one for each other new failure.
 std::vector<Proposal> propose_entries(std::span<const RunEvidence> runs,
                                       const KnownFailures& known);
 

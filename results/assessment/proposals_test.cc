@@ -75,6 +75,18 @@ TEST(Proposals, ListAConsequenceUnderItsCause) {
   EXPECT_THAT(extended.secondary, ElementsAre("lost-write"));
 }
 
+TEST(Proposals, KeepTheTriggerOfAnEntryThatHasTooFewKeys) {
+  const std::vector runs{run_showing({violation("durable", {.keys = {"k1", "k2"}})})};
+  const auto listed = parse_known_failures(
+      R"([{"symptoms": ["lost-write"], "triggers": [{"fault": "kill"}], "max_keys": 1,
+           "reason": "ticket"}])",
+      "f", 0);
+  const KnownFailures wider = proposed(runs, *listed);
+  ASSERT_EQ(wider.entries.size(), 1);
+  EXPECT_EQ(wider.entries[0].max_keys, 2);
+  EXPECT_EQ(wider.triggers(), listed->triggers());
+}
+
 TEST(Proposals, ListEveryFindingOfTheirRuns) {
   const char* const checks[] = {"dirty-reads",  "durable",       "linearizable",  "node-exits",
                                 "availability", "isolation/G1a", "watch/reliable"};

@@ -112,7 +112,7 @@ TEST(CausesOracle, OneFlawHidesNoOther) {
 TEST(CausesOracle, TheProposedEntryExcusesOnlyItsFlaw) {
   const auto [first, last] = seeds_to_run(4);
   Property is_true{"the reported cause includes the real trigger"},
-      passes{"a store with only the listed flaw passes"},
+      passes{"a store with only the listed flaw passes, once all that it shows is listed"},
       fails{"a store with another flaw as well does not"};
   for (uint64_t seed = first; seed <= last; ++seed) {
     const Design design = draw_design_with_rivals(seed), alone = with_only(design, *design.flaw);
@@ -121,9 +121,14 @@ TEST(CausesOracle, TheProposedEntryExcusesOnlyItsFlaw) {
       if (const auto& cause = failure.cause.proven)
         is_true.expect(meets_any({real_trigger(*alone.flaw)}, cause->triggers),
                        triggers_text(cause->triggers) + ", " + story_of(seed, alone, night));
-    const KnownFailures known = proposed_by(night);
+    KnownFailures known = proposed_by(night);
     const std::string before = story_of(seed, alone, night) + "\nthen ";
-    const Certificate same = steered_certificate(alone, seed + 1, known);
+    Certificate same = steered_certificate(alone, seed + 1, known);
+    // An entry has only what one night showed, and the next may show more.
+    if (const KnownFailures more = proposed_by(same); !more.entries.empty()) {
+      known.entries.insert(known.entries.end(), more.entries.begin(), more.entries.end());
+      same = steered_certificate(alone, seed + 1, known);
+    }
     passes.expect(same.assessment.apart_from_known.verdict == Status::kValid,
                   before + story_of(seed, alone, same));
     const Certificate worse = steered_certificate(design, seed + 1, known);
