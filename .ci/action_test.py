@@ -84,7 +84,7 @@ class ActionTest(unittest.TestCase):
         output = self.root / "output"
         output.write_text("")
         subprocess.run([Path(__file__).resolve().with_name("action_upload.sh"),
-                        self.root / "nodes/work/results"], check=True,
+                        self.root / "nodes/job/results"], check=True,
                        env={"PATH": f"{self.root}:/usr/bin:/bin", "GITHUB_OUTPUT": output,
                             "HOME": self.root, "INPUT_UPLOAD_NODE_DATA": with_data})
         folder = Path(output.read_text().strip().removeprefix("upload="))
@@ -95,7 +95,7 @@ class ActionTest(unittest.TestCase):
         data = {f"c/runs/r/nodes/{name}" for name in (
             "shared", "n1/data/node.log", "n1/after-disk-fault/db", "n1/wal.log", "n1/store.conf")}
         for name in results | data:
-            file = self.root / "nodes/work/results" / name
+            file = self.root / "nodes/job/results" / name
             file.parent.mkdir(parents=True, exist_ok=True)
             file.write_text("x")
         self.assertEqual(self.uploaded("false"), results)
