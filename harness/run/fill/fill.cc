@@ -281,7 +281,7 @@ void Fill::restore(const Restorer& restorer, const Callback<void>& done) {
     return done({});
   }
   if (const std::string gap = workload_keys_.left_out(); !gap.empty())
-    site_.observer.note_unchecked({FactKind::kCopy, "restored backups were not asked for " + gap});
+    site_.observer.note_unchecked({FactKind::kCopy, "restored backups were not checked on " + gap});
   site_.recorder.hold();
   const RestoreSite site{store_,
                          *site_.cluster,
