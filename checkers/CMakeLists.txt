@@ -2,7 +2,7 @@ assay_module(checkers_history FOLDERS base+history+claims+timeline formats
              DEPS nlohmann_json::nlohmann_json assay::compression)
 set_source_files_properties(base/formatting.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
 assay_module(checkers
-             FOLDERS . cluster+foreign+planted invariants+versions+api+messaging txn+program+models
+             FOLDERS judging+witness+events cluster+foreign+planted invariants+versions+api+messaging txn+program+models
                      linearizable+linearizable/direct+linearizable/explain+linearizable/generic+linearizable/register
              DEPS checkers_history
              # These search millions of states.

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "checkers/claims/disk_loss.h"
-#include "checkers/excuse.h"
+#include "checkers/witness/excuse.h"
 #include "checkers/history/fault_effect.h"
 #include "checkers/history/history.h"
 #include "checkers/history/unchecked.h"
@@ -153,7 +153,7 @@ class Checker {
   virtual bool refutes_excerpt(const History& /*excerpt*/) const { return false; }
 };
 
-// The checkers by name, in the order in which they run and are shown (checkers/registry.cc).
+// The checkers by name, in the order in which they run and are shown (checkers/judging/registry.cc).
 const std::vector<const Checker*>& all_checkers();
 const Checker* find_checker(std::string_view name);  // nullptr when there is none
 

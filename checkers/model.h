@@ -25,7 +25,7 @@
 #include <vector>
 
 #include "checkers/history/history.h"
-#include "checkers/model_states.h"
+#include "checkers/models/model_states.h"
 
 namespace assay {
 

@@ -3,11 +3,11 @@ assay_module(harness_cli PLANTED COLD cli DEPS harness results_index)
 # Whatever links the harness links the simulator, and with it the planted bugs.
 assay_module(harness PLANTED
              FOLDERS run+run/fill
-             COLD .+plan+trial+suite+suite/planning
-                  suite/executing+suite/recording+suite/calibrate+suite/certify+suite/compare+suite/experiment+suite/shrink
+             COLD .+plan+trial suite+suite/planning+suite/choosing
+                  suite/executing+suite/recording+suite/certify calibrate+compare+experiment+shrink
              DEPS nemesis workloads results targets targets_backends_sim)
-assay_embed(harness harness/suite/experiment/experiments_data.h experiment_files suite/experiment/definitions/*.json)
-assay_embed(harness harness/suite/calibrate/likely_runs.h likely_case_files suite/calibrate/likely_cases.json)
+assay_embed(harness harness/experiment/experiments_data.h experiment_files experiment/definitions/*.json)
+assay_embed(harness harness/calibrate/likely_runs.h likely_case_files calibrate/likely_cases.json)
 assay_embed(harness harness/suite/planning/profile.h profile_files suite/profiles/*.json)
 
 set(commit_source ${CMAKE_CURRENT_BINARY_DIR}/build_commit.cc)
@@ -39,7 +39,7 @@ assay_module(harness_oracle PLANTED FOLDERS testing/oracle DEPS harness testing_
 assay_script_test(EveryLinkInTheManualResolves 120 ${CMAKE_CURRENT_SOURCE_DIR}/e2e/docs_test.py)
 assay_script_test(OutputsEqualTheGoldenFiles 300 ${CMAKE_CURRENT_SOURCE_DIR}/e2e/golden_test.py $<TARGET_FILE:assay>)
 assay_script_test(TheLibrariesInstallWithTheirTools 600 ${libraries}/packages_test.py $<TARGET_FILE:assay>)
-assay_script_test(RankingCasesRefusesAnUnknownBug 60 ${CMAKE_CURRENT_SOURCE_DIR}/suite/calibrate/rank_cases_test.py $<TARGET_FILE:assay>)
+assay_script_test(RankingCasesRefusesAnUnknownBug 60 ${CMAKE_CURRENT_SOURCE_DIR}/calibrate/rank_cases_test.py $<TARGET_FILE:assay>)
 assay_script_test(ThePublishedBugsAreScored 120 ${CMAKE_CURRENT_SOURCE_DIR}/e2e/published/benchmark_test.py $<TARGET_FILE:assay>)
 foreach(preset dev asan fuzz)
   assay_script_test(PresetConfigures.${preset} 300 ${CMAKE_COMMAND} --fresh -S ${PROJECT_SOURCE_DIR} --preset ${preset}

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "checkers/fact_table.h"
+#include "checkers/judging/fact_table.h"
 
 namespace assay {
 

@@ -3,7 +3,7 @@
 
 #include "checkers/api/reference_model.h"
 #include "checkers/history/history_io.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/gen/simulate.h"
 #include "workloads/registry.h"

@@ -1,6 +1,6 @@
 #include "workloads/registry.h"
 
-#include "checkers/fact_table.h"
+#include "checkers/judging/fact_table.h"
 
 namespace assay {
 

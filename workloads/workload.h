@@ -98,7 +98,7 @@ class Workload {
   virtual bool has_own_calls() const { return false; }  // checkers/history/own_calls.h
   // The checkers that it exists to exercise. The others follow from its operations and the claims.
   virtual std::vector<std::string> invariants() const = 0;
-  // Those that must have something to check (checkers/fact_table.h).
+  // Those that must have something to check (checkers/judging/fact_table.h).
   std::vector<std::string> checkers() const;
   // Members for the history's header: model, initial, failed_cas, null_read; thresholds where it
   // sets its own.

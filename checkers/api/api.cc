@@ -4,15 +4,15 @@
 #include <map>
 #include <utility>
 
-#include "checkers/anomalies.h"
 #include "checkers/api/api_variants.h"
 #include "checkers/api/replay.h"
 #include "checkers/base/formatting.h"
-#include "checkers/facts.h"
-#include "checkers/findings.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/anomalies.h"
+#include "checkers/witness/facts.h"
+#include "checkers/witness/findings.h"
+#include "checkers/witness/words.h"
 
 namespace assay::api {
 namespace {

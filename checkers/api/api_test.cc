@@ -3,7 +3,7 @@
 #include "checkers/base/formatting.h"
 #include "checkers/history/api_call.h"
 #include "checkers/history/history_io.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/testing/testing_verdicts.h"
 
 namespace assay::api_test {

@@ -9,7 +9,7 @@
 #include "checkers/claims/claimed.h"
 #include "checkers/cluster/demand.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/serving_node.h"
+#include "checkers/witness/serving_node.h"
 
 namespace assay::api {
 namespace {

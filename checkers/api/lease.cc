@@ -7,15 +7,15 @@
 #include <map>
 #include <utility>
 
-#include "checkers/anomalies.h"
 #include "checkers/api/api_variants.h"
 #include "checkers/api/calls.h"
 #include "checkers/base/formatting.h"
-#include "checkers/disturbances.h"
-#include "checkers/findings.h"
+#include "checkers/events/disturbances.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/anomalies.h"
+#include "checkers/witness/findings.h"
 
 namespace assay::api {
 namespace {

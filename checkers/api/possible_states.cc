@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "checkers/base/formatting.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay::api {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/claims/claimed.h"
-#include "checkers/kept_tokens.h"
+#include "checkers/events/kept_tokens.h"
 
 namespace assay::api {
 namespace {

@@ -14,15 +14,15 @@
 #include "checkers/cluster/joins.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/shortfall.h"
-#include "checkers/fact_table.h"
-#include "checkers/facts.h"
-#include "checkers/findings.h"
 #include "checkers/history/action_calls.h"
 #include "checkers/history/episode_lines.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
+#include "checkers/judging/fact_table.h"
+#include "checkers/judging/registry.h"
 #include "checkers/timeline/owed.h"
-#include "checkers/words.h"
+#include "checkers/witness/facts.h"
+#include "checkers/witness/findings.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 namespace action_check {

@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "checkers/history/action_calls.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/testing/run_script.h"
 #include "checkers/testing/testing_verdicts.h"
 

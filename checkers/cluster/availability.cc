@@ -16,12 +16,12 @@
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/service_gaps.h"
 #include "checkers/cluster/shortfall.h"
-#include "checkers/fact_table.h"
-#include "checkers/facts.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/rules.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/fact_table.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/facts.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 namespace {

@@ -4,7 +4,7 @@
 #include "checkers/base/formatting.h"
 #include "checkers/cluster/incidents.h"
 #include "checkers/history/history_io.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/testing/run_script.h"
 #include "checkers/testing/test_history.h"
 #include "checkers/testing/testing_paths.h"

@@ -16,17 +16,17 @@
 #include "checkers/cluster/audit.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/shortfall.h"
-#include "checkers/final_reads.h"
-#include "checkers/findings.h"
+#include "checkers/events/final_reads.h"
+#include "checkers/witness/findings.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/claims/conflicts.h"
 #include "checkers/base/formatting.h"
 #include "checkers/history/rules.h"
 #include "checkers/claims/topology.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
-#include "checkers/serving_node.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/serving_node.h"
+#include "checkers/witness/words.h"
 
 namespace assay::convergence {
 namespace {

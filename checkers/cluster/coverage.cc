@@ -14,11 +14,11 @@
 #include "checkers/claims/goals.h"
 #include "checkers/cluster/crash_points.h"
 #include "checkers/cluster/shortfall.h"
-#include "checkers/facts.h"
 #include "checkers/history/episode_lines.h"
 #include "checkers/history/spaces.h"
 #include "checkers/history/stalls.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/facts.h"
 
 namespace assay {
 namespace {

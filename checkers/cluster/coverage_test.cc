@@ -1,11 +1,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/facts.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/testing/run_script.h"
 #include "checkers/testing/test_history.h"
+#include "checkers/witness/facts.h"
 
 namespace assay {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "checkers/cluster/requests.h"
-#include "checkers/key_events.h"
+#include "checkers/events/key_events.h"
 
 namespace assay {
 

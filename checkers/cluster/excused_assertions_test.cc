@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/base/formatting.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/testing/test_history.h"
 
 namespace assay {

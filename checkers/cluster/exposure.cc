@@ -6,14 +6,14 @@
 #include <set>
 #include <utility>
 
-#include "checkers/facts.h"
+#include "checkers/witness/facts.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/history/op_classes.h"
 #include "checkers/claims/routing.h"
 #include "checkers/claims/topology.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 namespace {

@@ -7,7 +7,7 @@
 #include "checkers/cluster/soak.h"
 #include "checkers/history/fill_records.h"
 #include "checkers/history/rules.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 

@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "checkers/base/formatting.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/testing/run_script.h"
 #include "checkers/testing/test_history.h"
 

@@ -15,13 +15,13 @@
 #include "checkers/cluster/compared_replicas.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/shortfall.h"
-#include "checkers/fact_table.h"
-#include "checkers/facts.h"
+#include "checkers/judging/fact_table.h"
+#include "checkers/witness/facts.h"
 #include "checkers/history/rules.h"
 #include "checkers/claims/topology.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 namespace {

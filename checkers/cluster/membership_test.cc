@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/base/formatting.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/testing/run_script.h"
 #include "checkers/testing/testing_verdicts.h"
 

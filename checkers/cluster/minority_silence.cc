@@ -24,9 +24,9 @@
 #include <map>
 #include <set>
 
-#include "checkers/anomalies.h"
+#include "checkers/witness/anomalies.h"
 #include "checkers/cluster/partner_faults.h"
-#include "checkers/findings.h"
+#include "checkers/witness/findings.h"
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/cluster/no_op_writes.h"
 #include "checkers/history/api_call.h"
@@ -36,8 +36,8 @@
 #include "checkers/claims/routing.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/words.h"
 
 namespace assay::minority_silence {
 namespace {

@@ -10,20 +10,20 @@
 #include <csignal>
 #include <map>
 
-#include "checkers/anomalies.h"
+#include "checkers/witness/anomalies.h"
 #include "checkers/base/json_text.h"
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/cluster/incidents.h"
-#include "checkers/fact_table.h"
-#include "checkers/facts.h"
+#include "checkers/judging/fact_table.h"
+#include "checkers/witness/facts.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/claims/fault_traits.h"
 #include "checkers/history/finding_kinds.h"
 #include "checkers/history/rules.h"
 #include "checkers/base/unmatched_name.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 namespace {

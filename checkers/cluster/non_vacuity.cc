@@ -28,7 +28,7 @@
 #include "checkers/cluster/no_change.h"
 #include "checkers/cluster/partner_faults.h"
 #include "checkers/cluster/recovery_time.h"
-#include "checkers/facts.h"
+#include "checkers/witness/facts.h"
 #include "checkers/cluster/power_losses.h"
 #include "checkers/history/api_call.h"
 #include "checkers/history/clock_offsets.h"
@@ -41,8 +41,8 @@
 #include "checkers/history/rules.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 namespace {

@@ -4,15 +4,15 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/anomalies.h"
 #include "checkers/base/formatting.h"
 #include "checkers/cluster/audit.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/shortfall.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/rules.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/anomalies.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 namespace {

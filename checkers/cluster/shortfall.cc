@@ -10,7 +10,7 @@
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/requests.h"
 #include "checkers/cluster/stuck_client.h"
-#include "checkers/facts.h"
+#include "checkers/witness/facts.h"
 
 namespace assay {
 namespace {

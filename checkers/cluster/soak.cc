@@ -4,12 +4,12 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/json_fields.h"
-#include "checkers/fact_table.h"
-#include "checkers/facts.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/fact_table.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/facts.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 namespace {

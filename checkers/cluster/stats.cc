@@ -9,8 +9,8 @@
 #include "checkers/cluster/latency.h"
 #include "checkers/cluster/resource_growth.h"
 #include "checkers/history/episode_lines.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 namespace {

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/testing/test_history.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 
 namespace assay {
 namespace {

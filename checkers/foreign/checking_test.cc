@@ -7,7 +7,7 @@
 #include <fstream>
 
 #include "checkers/base/formatting.h"
-#include "checkers/facts.h"
+#include "checkers/witness/facts.h"
 
 namespace assay {
 namespace {

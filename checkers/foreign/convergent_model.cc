@@ -3,8 +3,8 @@
 #include "checkers/base/formatting.h"
 #include "checkers/check_model.h"
 #include "checkers/claims/conflicts.h"
+#include "checkers/events/key_events.h"
 #include "checkers/history/header_member.h"
-#include "checkers/key_events.h"
 
 namespace assay {
 

@@ -4,9 +4,9 @@
 #include <chrono>
 
 #include "checkers/base/formatting.h"
-#include "checkers/facts.h"
 #include "checkers/formats/record_mapping.h"
 #include "checkers/program/workload_program.h"
+#include "checkers/witness/facts.h"
 
 namespace assay {
 

@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "checkers/base/formatting.h"
-#include "checkers/facts.h"
 #include "checkers/foreign/rechecks.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/txn/isolation.h"
+#include "checkers/witness/facts.h"
 
 namespace assay {
 namespace {

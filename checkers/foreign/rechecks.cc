@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
-#include "checkers/facts.h"
 #include "checkers/formats/field_audit.h"
 #include "checkers/history/changed_lines.h"
 #include "checkers/history/header_member.h"
@@ -12,6 +11,7 @@
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/linearizable/register/key_history.h"
 #include "checkers/txn/isolation.h"
+#include "checkers/witness/facts.h"
 
 namespace assay {
 namespace {

@@ -4,11 +4,11 @@
 
 #include "checkers/check_model.h"
 #include "checkers/claims/claimed.h"
-#include "checkers/facts.h"
 #include "checkers/formats/reading_notes.h"
 #include "checkers/history/header_member.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/txn/isolation.h"
+#include "checkers/witness/facts.h"
 
 namespace assay {
 

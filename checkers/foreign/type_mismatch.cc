@@ -3,9 +3,9 @@
 #include <unordered_set>
 
 #include "checkers/base/formatting.h"
-#include "checkers/findings.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/txn_steps.h"
+#include "checkers/witness/findings.h"
 
 namespace assay {
 namespace {

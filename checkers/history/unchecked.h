@@ -1,4 +1,5 @@
-// Facts of a run that no check has covered. checkers/fact_table.h says which checks each kind gets.
+// Facts of a run that no check has covered. checkers/judging/fact_table.h says which checks each
+// kind gets.
 #pragma once
 
 #include <cstdint>

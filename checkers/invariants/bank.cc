@@ -11,11 +11,11 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "checkers/findings.h"
+#include "checkers/witness/findings.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/invariants/invariant_model.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/words.h"
 
 namespace assay::bank {
 namespace {

@@ -6,7 +6,7 @@
 #include "checkers/base/formatting.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/claims/consistency_model.h"
-#include "checkers/final_reads.h"
+#include "checkers/events/final_reads.h"
 #include "checkers/formats/independent_keys.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"

@@ -9,7 +9,7 @@
 #include "checkers/formats/independent_keys.h"
 #include "checkers/invariants/bank_balances.h"
 #include "checkers/invariants/invariant_model.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 namespace {

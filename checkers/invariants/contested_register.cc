@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <span>
 
-#include "checkers/anomalies.h"
 #include "checkers/base/formatting.h"
 #include "checkers/invariants/seen_deletes.h"
+#include "checkers/witness/anomalies.h"
 
 namespace assay {
 namespace {

@@ -15,8 +15,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "checkers/findings.h"
 #include "checkers/invariants/witnesses.h"
+#include "checkers/witness/findings.h"
 
 namespace assay {
 

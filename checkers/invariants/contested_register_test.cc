@@ -6,7 +6,7 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/rng.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/testing/test_history.h"
 #include "checkers/testing/testing_verdicts.h"
 

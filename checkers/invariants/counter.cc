@@ -6,7 +6,7 @@
 #include "checkers/base/formatting.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/invariants/stock_claims.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 
 namespace assay::counter {
 namespace {

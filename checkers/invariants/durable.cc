@@ -18,20 +18,20 @@
 #include <optional>
 #include <unordered_map>
 
-#include "checkers/anomalies.h"
-#include "checkers/attempts.h"
-#include "checkers/facts.h"
-#include "checkers/findings.h"
-#include "checkers/final_reads.h"
+#include "checkers/witness/anomalies.h"
+#include "checkers/events/attempts.h"
+#include "checkers/witness/facts.h"
+#include "checkers/witness/findings.h"
+#include "checkers/events/final_reads.h"
 #include "checkers/history/audit_write.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/claims/conflicts.h"
 #include "checkers/history/rules.h"
 #include "checkers/invariants/contested_register.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
-#include "checkers/serving_node.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/serving_node.h"
+#include "checkers/witness/words.h"
 
 namespace assay::durable {
 namespace {

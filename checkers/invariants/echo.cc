@@ -1,7 +1,7 @@
 // echo: Maelstrom's first workload. Its client records the whole body of a reply.
 #include "checkers/base/formatting.h"
 #include "checkers/invariants/invariant_model.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 
 namespace assay::echo {
 namespace {

@@ -4,11 +4,11 @@
 #include <numeric>
 
 #include "checkers/base/formatting.h"
-#include "checkers/final_reads.h"
+#include "checkers/events/final_reads.h"
 #include "checkers/history/rules.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/invariants/stock_claims.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 namespace {

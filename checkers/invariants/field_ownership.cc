@@ -17,11 +17,11 @@
 #include <optional>
 #include <unordered_map>
 
-#include "checkers/attempts.h"
-#include "checkers/findings.h"
+#include "checkers/events/attempts.h"
+#include "checkers/witness/findings.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/words.h"
 
 namespace assay::field_ownership {
 namespace {

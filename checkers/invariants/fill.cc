@@ -2,21 +2,21 @@
 // answer with those that were expected, and decides what it and the errors mean for the store.
 #include <map>
 
-#include "checkers/anomalies.h"
 #include "checkers/base/formatting.h"
 #include "checkers/claims/item_id.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/requests.h"
 #include "checkers/cluster/shortfall.h"
-#include "checkers/fact_table.h"
-#include "checkers/facts.h"
-#include "checkers/findings.h"
 #include "checkers/history/fill_records.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
-#include "checkers/root_cause.h"
+#include "checkers/judging/fact_table.h"
+#include "checkers/judging/registry.h"
 #include "checkers/timeline/owed.h"
-#include "checkers/words.h"
+#include "checkers/witness/anomalies.h"
+#include "checkers/witness/facts.h"
+#include "checkers/witness/findings.h"
+#include "checkers/witness/root_cause.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 namespace {

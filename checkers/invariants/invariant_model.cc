@@ -6,7 +6,7 @@
 #include "checkers/check_model.h"
 #include "checkers/history/unfinished.h"
 #include "checkers/messaging/log_events.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 namespace {

@@ -6,8 +6,8 @@
 #include <span>
 #include <string>
 
-#include "checkers/findings.h"
 #include "checkers/linearizable/register/key_history.h"
+#include "checkers/witness/findings.h"
 
 namespace assay {
 

@@ -24,14 +24,14 @@
 #include <optional>
 #include <unordered_map>
 
-#include "checkers/anomalies.h"
-#include "checkers/findings.h"
+#include "checkers/witness/anomalies.h"
+#include "checkers/witness/findings.h"
 #include "checkers/timeline/backoff.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/timeline/owed.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/words.h"
 
 namespace assay::lock {
 namespace {

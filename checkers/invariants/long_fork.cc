@@ -7,7 +7,7 @@
 #include "checkers/base/formatting.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/invariants/invariant_model.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 
 namespace assay::long_fork {
 namespace {

@@ -10,10 +10,10 @@
 #include <map>
 #include <string>
 
-#include "checkers/findings.h"
+#include "checkers/witness/findings.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 namespace {

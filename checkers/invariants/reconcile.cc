@@ -21,10 +21,10 @@
 #include <unordered_map>
 #include <unordered_set>
 
-#include "checkers/findings.h"
+#include "checkers/witness/findings.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/words.h"
 
 namespace assay::reconcile {
 namespace {

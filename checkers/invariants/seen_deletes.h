@@ -8,8 +8,8 @@
 #include <span>
 #include <vector>
 
+#include "checkers/events/key_events.h"
 #include "checkers/invariants/witnesses.h"
-#include "checkers/key_events.h"
 
 namespace assay {
 

@@ -7,7 +7,7 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/rng.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/testing/testing_verdicts.h"
 
 namespace assay::seen_deletes_test {

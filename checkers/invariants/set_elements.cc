@@ -10,17 +10,17 @@
 // passes such runs.
 #include <algorithm>
 
-#include "checkers/anomalies.h"
 #include "checkers/base/formatting.h"
 #include "checkers/claims/claimed.h"
-#include "checkers/final_reads.h"
+#include "checkers/events/final_reads.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/unfinished.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/invariants/stock_claims.h"
+#include "checkers/judging/registry.h"
 #include "checkers/linearizable/value_numbers.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/witness/anomalies.h"
+#include "checkers/witness/words.h"
 
 namespace assay::set_elements {
 namespace {

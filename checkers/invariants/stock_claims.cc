@@ -5,11 +5,11 @@
 #include <unordered_map>
 #include <unordered_set>
 
-#include "checkers/anomalies.h"
 #include "checkers/base/formatting.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/rules.h"
+#include "checkers/witness/anomalies.h"
 
 namespace assay {
 namespace {

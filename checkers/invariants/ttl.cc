@@ -2,13 +2,13 @@
 //
 // All times are the driver's. A life counts from the invocation of its put, so no delay can make
 // it look shorter than it was. A store may begin it anew after any fault or election.
-#include "checkers/anomalies.h"
 #include "checkers/base/formatting.h"
 #include "checkers/claims/claimed.h"
-#include "checkers/disturbances.h"
+#include "checkers/events/disturbances.h"
 #include "checkers/invariants/invariant_model.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/anomalies.h"
+#include "checkers/witness/words.h"
 
 namespace assay::ttl {
 namespace {

@@ -1,9 +1,9 @@
 // unique-ids: no two successful `generate` operations return the same value.
 #include "checkers/base/formatting.h"
 #include "checkers/invariants/invariant_model.h"
+#include "checkers/judging/registry.h"
 #include "checkers/linearizable/value_numbers.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay::unique_ids {
 namespace {

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "checkers/claims/routing.h"
-#include "checkers/findings.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/witness/findings.h"
 
 namespace assay {
 

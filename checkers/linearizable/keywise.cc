@@ -5,11 +5,11 @@
 #include <tuple>
 #include <unordered_map>
 
-#include "checkers/facts.h"
+#include "checkers/witness/facts.h"
 #include "checkers/claims/routing.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/key_events.h"
-#include "checkers/words.h"
+#include "checkers/events/key_events.h"
+#include "checkers/witness/words.h"
 
 namespace assay::linearizable {
 namespace {

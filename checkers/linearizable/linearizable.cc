@@ -3,15 +3,15 @@
 #include <algorithm>
 #include <tuple>
 
-#include "checkers/anomalies.h"
+#include "checkers/witness/anomalies.h"
 #include "checkers/check_model.h"
-#include "checkers/facts.h"
-#include "checkers/findings.h"
+#include "checkers/witness/facts.h"
+#include "checkers/witness/findings.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/linearizable/explain/conviction.h"
 #include "checkers/linearizable/explain/self_check.h"
-#include "checkers/key_events.h"
+#include "checkers/events/key_events.h"
 #include "checkers/linearizable/part_summary.h"
 #include "checkers/linearizable/register/judge.h"
 #include "checkers/linearizable/keywise.h"
@@ -22,9 +22,9 @@
 #include "checkers/linearizable/unclaimed_reads.h"
 #include "checkers/linearizable/explain/weaker.h"
 #include "checkers/models/registry.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/txn/isolation.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay::linearizable {
 namespace {

@@ -3,9 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/facts.h"
+#include "checkers/witness/facts.h"
 #include "checkers/testing/test_history.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/testing/run_script.h"
 
 namespace assay::linearizable {

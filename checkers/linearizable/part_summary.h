@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "checkers/checker.h"
-#include "checkers/facts.h"
+#include "checkers/witness/facts.h"
 
 namespace assay::linearizable {
 

@@ -2,7 +2,7 @@
 
 #include "checkers/check_model.h"
 #include "checkers/linearizable/linearizable.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 
 namespace assay {
 

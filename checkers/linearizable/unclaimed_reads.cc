@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checkers/facts.h"
-#include "checkers/words.h"
+#include "checkers/witness/facts.h"
+#include "checkers/witness/words.h"
 
 namespace assay::linearizable {
 namespace {

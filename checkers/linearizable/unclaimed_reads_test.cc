@@ -3,11 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/facts.h"
+#include "checkers/witness/facts.h"
 #include "checkers/base/rng.h"
 #include "checkers/testing/test_history.h"
 #include "checkers/linearizable/linearizable.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 
 namespace assay::linearizable {
 namespace {

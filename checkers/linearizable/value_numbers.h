@@ -3,8 +3,8 @@
 
 #include <unordered_map>
 
-#include "checkers/findings.h"
 #include "checkers/linearizable/interner.h"
+#include "checkers/witness/findings.h"
 
 namespace assay::linearizable {
 

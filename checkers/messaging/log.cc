@@ -19,9 +19,9 @@
 #include "checkers/history/unfinished.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/invariants/invariant_model.h"
+#include "checkers/judging/registry.h"
 #include "checkers/messaging/log_events.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay::messaging {
 namespace {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/findings.h"
+#include "checkers/witness/findings.h"
 
 namespace assay {
 

@@ -16,10 +16,10 @@
 #include "checkers/history/unfinished.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/invariants/invariant_model.h"
+#include "checkers/judging/registry.h"
 #include "checkers/linearizable/value_numbers.h"
 #include "checkers/messaging/message_findings.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay::messaging {
 namespace {

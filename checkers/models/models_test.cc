@@ -3,13 +3,13 @@
 #include <gtest/gtest.h>
 
 #include "checkers/check_model.h"
-#include "checkers/facts.h"
+#include "checkers/witness/facts.h"
 #include "checkers/history/history_io.h"
 #include "checkers/testing/test_history.h"
 #include "checkers/linearizable/generic/general_problem.h"
 #include "checkers/testing/testing_toys.h"
 #include "checkers/models/registry.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 
 namespace assay {
 namespace {

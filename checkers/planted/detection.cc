@@ -1,6 +1,6 @@
 // Shows a planted error to the checkers. Declared in planted_errors.h.
+#include "checkers/judging/selection.h"
 #include "checkers/planted/planted_errors.h"
-#include "checkers/selection.h"
 
 namespace assay {
 

@@ -9,16 +9,16 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/claims/claimed.h"
-#include "checkers/fact_table.h"
-#include "checkers/final_reads.h"
-#include "checkers/findings.h"
+#include "checkers/events/final_reads.h"
+#include "checkers/judging/fact_table.h"
 #include "checkers/linearizable/generic/part_verdicts.h"
 #include "checkers/linearizable/parallel.h"
 #include "checkers/linearizable/part_summary.h"
 #include "checkers/linearizable/register/key_history.h"
 #include "checkers/program/key_search.h"
 #include "checkers/program/program_model.h"
-#include "checkers/words.h"
+#include "checkers/witness/findings.h"
+#include "checkers/witness/words.h"
 
 namespace assay::own_workload {
 namespace {

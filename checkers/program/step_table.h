@@ -5,7 +5,7 @@
 #include <map>
 #include <unordered_map>
 
-#include "checkers/model_states.h"
+#include "checkers/models/model_states.h"
 #include "checkers/program/step_source.h"
 
 namespace assay::own_workload {

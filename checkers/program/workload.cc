@@ -4,14 +4,14 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/check_model.h"
-#include "checkers/findings.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/judging/registry.h"
 #include "checkers/program/alterations.h"
 #include "checkers/program/model_check.h"
 #include "checkers/program/program_model.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/witness/findings.h"
+#include "checkers/witness/words.h"
 
 namespace assay::own_workload {
 namespace {

@@ -2,13 +2,13 @@
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
-#include "checkers/findings.h"
 #include "checkers/history/txn_members.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/txn/analysis.h"
 #include "checkers/txn/prohibited.h"
 #include "checkers/txn/visibility.h"
-#include "checkers/words.h"
+#include "checkers/witness/findings.h"
+#include "checkers/witness/words.h"
 
 namespace assay::txn {
 namespace {

@@ -3,9 +3,9 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/checker.h"
-#include "checkers/facts.h"
 #include "checkers/history/history_io.h"
 #include "checkers/testing/txn_histories.h"
+#include "checkers/witness/facts.h"
 
 namespace assay::txn {
 namespace {

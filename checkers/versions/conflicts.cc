@@ -26,9 +26,9 @@
 #include <unordered_set>
 
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/versions/update_chain.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay::conflicts {
 namespace {

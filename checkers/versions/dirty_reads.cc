@@ -14,14 +14,14 @@
 #include <optional>
 #include <unordered_map>
 
-#include "checkers/findings.h"
+#include "checkers/witness/findings.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/linearizable/interner.h"
 #include "checkers/linearizable/register/key_history.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/words.h"
 
 namespace assay::dirty_reads {
 namespace {

@@ -8,16 +8,16 @@
 #include <algorithm>
 #include <unordered_map>
 
-#include "checkers/anomalies.h"
-#include "checkers/attempts.h"
 #include "checkers/base/formatting.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/claims/consistency_model.h"
-#include "checkers/findings.h"
+#include "checkers/events/attempts.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/anomalies.h"
+#include "checkers/witness/findings.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 namespace fresh_reads {

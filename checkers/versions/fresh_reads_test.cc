@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/testing/small_registers.h"
 #include "checkers/testing/testing_verdicts.h"
 

@@ -1,11 +1,11 @@
 // All checkers of versions together, under the claim no_op_keeps_token.
-#include "checkers/kept_tokens.h"
+#include "checkers/events/kept_tokens.h"
 
 #include <gmock/gmock.h>
 
 #include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/testing/test_history.h"
 #include "checkers/testing/versioned_oracle.h"
 

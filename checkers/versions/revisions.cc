@@ -21,17 +21,17 @@
 #include <optional>
 #include <unordered_map>
 
-#include "checkers/anomalies.h"
-#include "checkers/findings.h"
+#include "checkers/witness/anomalies.h"
+#include "checkers/witness/findings.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/claims/fault_traits.h"
 #include "checkers/claims/routing.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/kept_tokens.h"
-#include "checkers/registry.h"
-#include "checkers/root_cause.h"
+#include "checkers/events/kept_tokens.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/root_cause.h"
 #include "checkers/versions/write_tokens.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay::revisions {
 namespace {

@@ -1,8 +1,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/registry.h"
-#include "checkers/root_cause.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/root_cause.h"
 #include "checkers/testing/testing_verdicts.h"
 
 namespace assay::revisions {

@@ -8,11 +8,11 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/claims/claimed.h"
-#include "checkers/findings.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/versions/sequential_search.h"
-#include "checkers/words.h"
+#include "checkers/witness/findings.h"
+#include "checkers/witness/words.h"
 
 namespace assay::sequential {
 namespace {

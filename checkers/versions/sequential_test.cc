@@ -5,10 +5,10 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/rng.h"
-#include "checkers/facts.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/testing/test_history.h"
+#include "checkers/witness/facts.h"
 
 namespace assay::sequential {
 namespace {

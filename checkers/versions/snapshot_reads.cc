@@ -18,12 +18,12 @@
 #include <optional>
 #include <unordered_map>
 
-#include "checkers/findings.h"
+#include "checkers/witness/findings.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/claims/routing.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/words.h"
 
 namespace assay::snapshot_reads {
 namespace {

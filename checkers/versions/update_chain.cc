@@ -25,8 +25,8 @@
 #include <unordered_map>
 
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/words.h"
 
 namespace assay::update_chain {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "checkers/findings.h"
+#include "checkers/witness/findings.h"
 
 namespace assay::update_chain {
 

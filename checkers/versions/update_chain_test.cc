@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/testing/testing_verdicts.h"
 
 namespace assay::update_chain {

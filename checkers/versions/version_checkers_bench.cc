@@ -12,7 +12,7 @@
 #include "checkers/base/rng.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 
 namespace assay::bench_versions {
 namespace {

@@ -26,15 +26,15 @@
 #include <optional>
 #include <tuple>
 
-#include "checkers/anomalies.h"
-#include "checkers/findings.h"
+#include "checkers/witness/anomalies.h"
+#include "checkers/witness/findings.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/base/formatting.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/registry.h"
-#include "checkers/root_cause.h"
-#include "checkers/words.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/root_cause.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <cstdlib>
 
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/testing/versioned_oracle.h"
 
 namespace assay::versioned_oracle {

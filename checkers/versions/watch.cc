@@ -25,15 +25,15 @@
 #include <optional>
 #include <utility>
 
-#include "checkers/anomalies.h"
-#include "checkers/facts.h"
+#include "checkers/witness/anomalies.h"
+#include "checkers/witness/facts.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/key_events.h"
-#include "checkers/registry.h"
-#include "checkers/serving_node.h"
+#include "checkers/events/key_events.h"
+#include "checkers/judging/registry.h"
+#include "checkers/witness/serving_node.h"
 #include "checkers/versions/watch_evidence.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay::watching {
 namespace {

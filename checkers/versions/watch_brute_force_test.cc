@@ -6,7 +6,7 @@
 #include <map>
 
 #include "checkers/history/history_io.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/testing/watch_oracle.h"
 
 namespace assay::watch_oracle {

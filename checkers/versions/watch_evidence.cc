@@ -6,9 +6,9 @@
 #include <unordered_map>
 #include <utility>
 
-#include "checkers/findings.h"
+#include "checkers/witness/findings.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/kept_tokens.h"
+#include "checkers/events/kept_tokens.h"
 
 namespace assay::watching {
 namespace {

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string_view>
 
-#include "checkers/findings.h"
+#include "checkers/witness/findings.h"
 
 namespace assay::revisions {
 

@@ -3,7 +3,7 @@
 #include <random>
 
 #include "checkers/base/formatting.h"
-#include "harness/suite/calibrate/calibrate.h"
+#include "harness/calibrate/calibrate.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/executing/on_slurm.h"
 #include "checkers/foreign/checking.h"

@@ -1,4 +1,4 @@
-#include "harness/suite/compare/compare.h"
+#include "harness/compare/compare.h"
 
 #include <random>
 

@@ -6,7 +6,7 @@
 #include "harness/cli/verbs.h"
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
-#include "harness/suite/experiment/play_experiments.h"
+#include "harness/experiment/play_experiments.h"
 
 namespace assay {
 

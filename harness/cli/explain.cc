@@ -13,7 +13,7 @@
 #include "harness/cli/help.h"
 #include "harness/cli/stored_run.h"
 #include "harness/cli/verbs.h"
-#include "harness/suite/experiment/experiment.h"
+#include "harness/experiment/experiment.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/schedule/sequences.h"
 #include "results/assessment/anomaly_kinds.h"

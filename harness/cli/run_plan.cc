@@ -8,7 +8,7 @@
 #include "checkers/base/formatting.h"
 #include "checkers/base/json_text.h"
 #include "checkers/history/episode_lines.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 #include "harness/cli/help.h"
 #include "harness/plan/recovery.h"
 #include "harness/suite/planning/purpose.h"

@@ -9,7 +9,7 @@
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
 #include "harness/plan/sealed_settings.h"
-#include "harness/suite/shrink/candidates.h"
+#include "harness/shrink/candidates.h"
 #include "results/assessment/certificate.h"
 #include "results/files/json_lists.h"
 

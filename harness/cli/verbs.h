@@ -11,9 +11,9 @@
 #include "harness/exit_code.h"
 #include "harness/console.h"
 #include "harness/plan/plan.h"
-#include "harness/suite/calibrate/calibrate.h"
+#include "harness/calibrate/calibrate.h"
 #include "harness/suite/certify/gate.h"
-#include "harness/suite/compare/plan_comparison.h"
+#include "harness/compare/plan_comparison.h"
 
 namespace assay {
 

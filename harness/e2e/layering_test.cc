@@ -194,7 +194,7 @@ TEST(Layering, NoTwoFilesDefineTheSameType) {
       EXPECT_EQ(first->second, path) << first->first;
     }
   }
-  EXPECT_EQ(defined_in["assay::Attempt"], "checkers/attempts.h");
+  EXPECT_EQ(defined_in["assay::Attempt"], "checkers/events/attempts.h");
 }
 
 TEST(Layering, OutsideLibrariesEnterInTheirPlaces) {
@@ -357,8 +357,8 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       // The option --rate.
       {"harness/cli/cli.cc", {"rate"}},
       {"harness/suite/planning/case_fitter.cc", {"rate"}},
-      {"harness/suite/compare/finished_runs.cc", {"rate"}},
-      {"harness/suite/compare/plan_comparison.cc", {"rate"}},
+      {"harness/compare/finished_runs.cc", {"rate"}},
+      {"harness/compare/plan_comparison.cc", {"rate"}},
       {"results/measure/performance.cc", {"rate"}},
       {"harness/suite/recording/request_json.cc", {"rate"}},
       {"results/report/comparison_page.cc", {"rate"}},

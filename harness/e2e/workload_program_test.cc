@@ -7,9 +7,9 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/rng.h"
-#include "checkers/fact_table.h"
 #include "checkers/history/own_calls.h"
-#include "checkers/registry.h"
+#include "checkers/judging/fact_table.h"
+#include "checkers/judging/registry.h"
 #include "harness/e2e/program.h"
 #include "harness/plan/piped_program.h"
 #include "targets/testing/testing_prerequisites.h"

@@ -6,7 +6,7 @@
 #include "checkers/base/formatting.h"
 #include "checkers/claims/routing.h"
 #include "checkers/history/audit_write.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/testing/test_history.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/gen/simulate.h"

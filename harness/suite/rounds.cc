@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/executing/machine_load.h"
 #include "harness/suite/planning/detours.h"

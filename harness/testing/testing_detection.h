@@ -9,10 +9,10 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/claims/claims.h"
-#include "checkers/fact_table.h"
 #include "checkers/history/header_member.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/judging/fact_table.h"
 #include "checkers/planted/planted_errors.h"
 #include "checkers/testing/test_history.h"
 #include "harness/plan/plan.h"

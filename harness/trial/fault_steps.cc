@@ -1,5 +1,5 @@
 #include "checkers/claims/claims.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 #include "harness/plan/capabilities.h"
 #include "harness/trial/steps.h"
 #include "nemesis/victims.h"

@@ -3,7 +3,7 @@
 #include "checkers/claims/claims.h"
 #include "checkers/cluster/demand.h"
 #include "checkers/history/history_io.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "harness/plan/workload_choice.h"
 #include "harness/trial/steps.h"
 #include "workloads/intents.h"

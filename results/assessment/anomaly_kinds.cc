@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <vector>
 
-#include "checkers/anomalies.h"
 #include "checkers/api/api_variants.h"
 #include "checkers/history/fill_records.h"
 #include "checkers/messaging/message_findings.h"
 #include "checkers/versions/write_tokens.h"
+#include "checkers/witness/anomalies.h"
 
 namespace assay {
 namespace {

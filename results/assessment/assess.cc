@@ -4,7 +4,7 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/history/episode_lines.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 #include "results/assessment/gaps.h"
 #include "results/assessment/guarantee_status.h"
 #include "results/assessment/incident_caveats.h"

@@ -3,7 +3,7 @@
 #include <cmath>
 
 #include "checkers/base/formatting.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 #include "results/assessment/certificate.h"
 #include "results/assessment/ledger.h"
 

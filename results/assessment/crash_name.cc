@@ -5,9 +5,9 @@
 #include <sstream>
 #include <vector>
 
-#include "checkers/anomalies.h"
 #include "checkers/base/formatting.h"
 #include "checkers/cluster/node_exits.h"
+#include "checkers/witness/anomalies.h"
 #include "results/report/markup.h"
 
 namespace assay {

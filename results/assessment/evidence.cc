@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/cluster/soak.h"
-#include "checkers/fact_table.h"
+#include "checkers/judging/fact_table.h"
 #include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/triage.h"
 

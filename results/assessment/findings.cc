@@ -5,10 +5,10 @@
 #include <set>
 #include <utility>
 
-#include "checkers/anomalies.h"
 #include "checkers/base/formatting.h"
 #include "checkers/cluster/soak.h"
-#include "checkers/episode_context.h"
+#include "checkers/witness/anomalies.h"
+#include "checkers/witness/episode_context.h"
 #include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/crash_name.h"
 

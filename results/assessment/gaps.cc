@@ -1,8 +1,8 @@
 #include "results/assessment/gaps.h"
 
 #include "checkers/base/formatting.h"
-#include "checkers/fact_table.h"
-#include "checkers/words.h"
+#include "checkers/judging/fact_table.h"
+#include "checkers/witness/words.h"
 #include "results/assessment/incident_caveats.h"
 
 namespace assay {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 #include "results/assessment/gaps.h"
 
 namespace assay {

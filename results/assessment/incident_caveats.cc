@@ -1,7 +1,7 @@
 #include "results/assessment/incident_caveats.h"
 
 #include "checkers/base/formatting.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/anomalies.h"
+#include "checkers/witness/anomalies.h"
 
 namespace assay {
 namespace {

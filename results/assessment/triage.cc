@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 #include "results/assessment/exposure.h"
 
 namespace assay {

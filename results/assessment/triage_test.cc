@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/anomalies.h"
+#include "checkers/witness/anomalies.h"
 #include "results/stored/evidence_json.h"
 #include "results/testing/testing_evidence.h"
 

@@ -5,7 +5,7 @@
 #include "checkers/base/json_text.h"
 #include "checkers/claims/claimed.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay {
 namespace {

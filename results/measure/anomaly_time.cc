@@ -4,7 +4,7 @@
 #include <set>
 
 #include "checkers/history/vocabulary.h"
-#include "checkers/serving_node.h"
+#include "checkers/witness/serving_node.h"
 
 namespace assay {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/cluster/power_losses.h"
-#include "checkers/episode_context.h"
+#include "checkers/witness/episode_context.h"
 #include "results/measure/anomaly_time.h"
 #include "results/report/failure_story.h"
 #include "results/report/markup.h"

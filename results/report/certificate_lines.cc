@@ -5,7 +5,7 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/history/spaces.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 #include "results/report/comparison_table.h"
 #include "results/report/inventory_lines.h"
 #include "results/report/labels.h"

@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "checkers/base/formatting.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 #include "results/report/certificate_lines.h"
 #include "results/report/failure_causes.h"
 #include "results/report/inventory_lines.h"

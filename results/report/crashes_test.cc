@@ -5,7 +5,7 @@
 
 #include <fstream>
 
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 #include "checkers/testing/run_script.h"
 #include "checkers/testing/test_history.h"
 #include "results/report/html.h"

@@ -5,15 +5,15 @@
 #include <map>
 #include <span>
 
-#include "checkers/affected_nodes.h"
 #include "checkers/base/formatting.h"
 #include "checkers/claims/fault_traits.h"
 #include "checkers/claims/topology.h"
 #include "checkers/cluster/node_exits.h"
 #include "checkers/cluster/soak.h"
-#include "checkers/episode_context.h"
 #include "checkers/history/fill_records.h"
-#include "checkers/words.h"
+#include "checkers/witness/affected_nodes.h"
+#include "checkers/witness/episode_context.h"
+#include "checkers/witness/words.h"
 #include "results/report/drawings.h"
 #include "results/report/file_words.h"
 #include "results/report/markup.h"

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "checkers/affected_nodes.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/witness/affected_nodes.h"
 
 namespace assay::report {
 

@@ -2,8 +2,8 @@
 #include <gmock/gmock.h>
 
 #include "checkers/base/formatting.h"
-#include "checkers/episode_context.h"
 #include "checkers/testing/test_history.h"
+#include "checkers/witness/episode_context.h"
 #include "results/assessment/failure_summary.h"
 #include "results/report/failure_story.h"
 #include "results/report/html.h"

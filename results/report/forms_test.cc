@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/facts.h"
+#include "checkers/witness/facts.h"
 #include "checkers/base/json_text.h"
 #include "results/report/html.h"
 #include "results/report/json.h"

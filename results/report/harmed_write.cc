@@ -6,7 +6,7 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/serving_node.h"
+#include "checkers/witness/serving_node.h"
 #include "results/report/words.h"
 
 namespace assay::report {

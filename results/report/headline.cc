@@ -4,8 +4,8 @@
 
 #include "checkers/cluster/incidents.h"
 #include "checkers/cluster/shortfall.h"
-#include "checkers/fact_table.h"
-#include "checkers/facts.h"
+#include "checkers/judging/fact_table.h"
+#include "checkers/witness/facts.h"
 #include "checkers/history/episode_lines.h"
 #include "results/report/crashes.h"
 #include "results/report/markup.h"

@@ -48,7 +48,7 @@ struct Evidence {
   std::vector<std::string> isolation;  // consistency models that hold or fail
   std::vector<std::string> weaker;  // promises, kept or broken
 };
-// Facts of those names (checkers/facts.h), each once; where a checker gave none, what the digest
+// Facts of those names (checkers/witness/facts.h), each once; where a checker gave none, what the digest
 // and the word alone allow to say.
 Evidence evidence_of(const Verdict& verdict, const Digest& digest, const RunInfo& info);
 

@@ -2,8 +2,8 @@
 
 #include "checkers/formats/reading_notes.h"
 #include "results/report/file_words.h"
-#include "checkers/episode_context.h"
-#include "checkers/facts.h"
+#include "checkers/witness/episode_context.h"
+#include "checkers/witness/facts.h"
 #include "checkers/base/json_text.h"
 #include "results/report/markup.h"
 #include "results/report/run_failures.h"

@@ -1,8 +1,8 @@
 #include "results/report/labels.h"
 
 #include "checkers/base/formatting.h"
-#include "checkers/facts.h"
 #include "checkers/history/spaces.h"
+#include "checkers/witness/facts.h"
 #include "results/report/run_facts.h"
 #include "results/report/witness_context.h"
 

@@ -6,7 +6,7 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/utf8.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay::report {
 namespace {

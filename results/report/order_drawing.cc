@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
-#include "checkers/serving_node.h"
+#include "checkers/witness/serving_node.h"
 #include "results/report/markup.h"
 #include "results/report/words.h"
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <map>
 
-#include "checkers/facts.h"
+#include "checkers/witness/facts.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay::sample {

@@ -4,10 +4,10 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/json_text.h"
-#include "checkers/facts.h"
 #include "checkers/history/history_io.h"
 #include "checkers/testing/run_script.h"
 #include "checkers/testing/test_history.h"
+#include "checkers/witness/facts.h"
 #include "results/assessment/findings.h"
 #include "results/report/fault_reach.h"
 #include "results/report/html.h"

@@ -8,9 +8,9 @@
 #include <sstream>
 
 #include "checkers/base/formatting.h"
-#include "checkers/episode_context.h"
 #include "checkers/history/stalls.h"
-#include "checkers/serving_node.h"
+#include "checkers/witness/episode_context.h"
+#include "checkers/witness/serving_node.h"
 #include "results/assessment/anomaly_kinds.h"
 #include "results/measure/anomaly_time.h"
 #include "results/report/fault_reach.h"

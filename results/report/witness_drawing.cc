@@ -3,7 +3,7 @@
 #include <map>
 
 #include "checkers/claims/routing.h"
-#include "checkers/serving_node.h"
+#include "checkers/witness/serving_node.h"
 #include "results/report/drawings.h"
 #include "results/report/lanes.h"
 #include "results/report/markup.h"

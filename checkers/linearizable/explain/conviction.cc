@@ -5,11 +5,11 @@
 #include <set>
 #include <utility>
 
-#include "checkers/facts.h"
+#include "checkers/witness/facts.h"
 #include "checkers/linearizable/explain/error_mapping.h"
 #include "checkers/linearizable/explain/last_order.h"
 #include "checkers/linearizable/explain/self_check.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay::linearizable {
 namespace {

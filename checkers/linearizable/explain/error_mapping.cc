@@ -1,6 +1,6 @@
 #include "checkers/linearizable/explain/error_mapping.h"
 
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay::linearizable {
 

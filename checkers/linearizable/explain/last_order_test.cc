@@ -5,7 +5,7 @@
 
 #include "checkers/check_model.h"
 #include "checkers/testing/test_history.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 
 namespace assay::linearizable {
 namespace {

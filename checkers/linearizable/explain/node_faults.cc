@@ -5,8 +5,8 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/claims/fault_traits.h"
-#include "checkers/serving_node.h"
-#include "checkers/words.h"
+#include "checkers/witness/serving_node.h"
+#include "checkers/witness/words.h"
 
 namespace assay::linearizable {
 namespace {

@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "checkers/base/formatting.h"
-#include "checkers/facts.h"
 #include "checkers/linearizable/register/judge.h"
 #include "checkers/planted/planted_errors.h"
+#include "checkers/witness/facts.h"
 
 namespace assay::linearizable {
 namespace self_check {

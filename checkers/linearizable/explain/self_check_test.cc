@@ -8,13 +8,13 @@
 #include <string>
 
 #include "checkers/base/formatting.h"
-#include "checkers/facts.h"
 #include "checkers/linearizable/linearizable.h"
 #include "checkers/linearizable/register/judge.h"
 #include "checkers/testing/oracles.h"
 #include "checkers/testing/random_histories.h"
 #include "checkers/testing/small_registers.h"
 #include "checkers/testing/test_history.h"
+#include "checkers/witness/facts.h"
 
 namespace assay::linearizable::self_check_test {
 namespace {

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "checkers/linearizable/explain/node_faults.h"
-#include "checkers/serving_node.h"
+#include "checkers/witness/serving_node.h"
 
 namespace assay::linearizable {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay::linearizable {
 namespace {

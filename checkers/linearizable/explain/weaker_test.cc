@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <map>
 
-#include "checkers/facts.h"
+#include "checkers/witness/facts.h"
 #include "checkers/base/rng.h"
 #include "checkers/testing/test_history.h"
-#include "checkers/registry.h"
+#include "checkers/judging/registry.h"
 
 namespace assay::linearizable {
 namespace {

@@ -2,8 +2,8 @@
 
 #include "checkers/check_model.h"
 #include "checkers/claims/claimed.h"
-#include "checkers/facts.h"
-#include "checkers/findings.h"
+#include "checkers/witness/facts.h"
+#include "checkers/witness/findings.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/linearizable/direct/direct.h"
 #include "checkers/linearizable/generic/general_story.h"
@@ -14,7 +14,7 @@
 #include "checkers/linearizable/part_summary.h"
 #include "checkers/linearizable/proof.h"
 #include "checkers/models/registry.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 
 namespace assay::linearizable {
 namespace {

@@ -4,8 +4,8 @@
 
 #include "checkers/linearizable/direct/direct.h"
 #include "checkers/linearizable/explain/error_mapping.h"
-#include "checkers/serving_node.h"
-#include "checkers/words.h"
+#include "checkers/witness/serving_node.h"
+#include "checkers/witness/words.h"
 
 namespace assay::linearizable {
 namespace {

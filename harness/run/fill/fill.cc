@@ -4,10 +4,10 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/claims/claims.h"
+#include "checkers/events/leased_reads.h"
 #include "checkers/history/finding_kinds.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/leased_reads.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 #include "harness/plan/recovery.h"
 #include "harness/run/fill/exercise.h"
 #include "harness/run/fill/fill_writer.h"

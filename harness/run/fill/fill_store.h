@@ -3,9 +3,9 @@
 #pragma once
 
 #include "checkers/cluster/requests.h"
-#include "checkers/findings.h"
 #include "checkers/history/fill_records.h"
 #include "checkers/invariants/fill_ledger.h"
+#include "checkers/witness/findings.h"
 #include "harness/run/fill/fill_clients.h"
 #include "harness/run/value_padding.h"
 

@@ -5,7 +5,7 @@
 #include "checkers/base/formatting.h"
 #include "checkers/cluster/requests.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 #include "harness/run/fill/failure_lead.h"
 
 namespace assay {

@@ -5,7 +5,7 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 #include "harness/plan/aging.h"
 #include "workloads/churn.h"
 

@@ -8,7 +8,7 @@
 #include "checkers/base/formatting.h"
 #include "checkers/history/history_io.h"
 #include "checkers/base/json_text.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
 #include "harness/signal_flag.h"

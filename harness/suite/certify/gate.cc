@@ -7,7 +7,7 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/json_text.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 #include "harness/plan/sealed_settings.h"
 #include "harness/plan/spec.h"
 #include "harness/suite/certify/store_programs.h"

@@ -6,7 +6,7 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/history/rules.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 #include "harness/plan/describe.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/certify/recheck.h"

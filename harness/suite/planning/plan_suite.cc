@@ -4,7 +4,7 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/unmatched_name.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 #include "harness/plan/episodes.h"
 #include "harness/plan/items.h"
 #include "harness/suite/planning/allowed_gaps.h"

@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "checkers/base/formatting.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 #include "results/assessment/assess.h"
 #include "results/report/markup.h"
 

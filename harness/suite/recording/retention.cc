@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "checkers/base/formatting.h"
-#include "checkers/words.h"
+#include "checkers/witness/words.h"
 #include "harness/suite/executing/attempt.h"
 #include "results/files/files.h"
 #include "results/stored/store.h"

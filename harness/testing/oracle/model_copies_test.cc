@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "checkers/fact_table.h"
+#include "checkers/judging/fact_table.h"
 #include "harness/testing/oracle/testing_certify.h"
 
 namespace assay::oracle {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
-#include "checkers/fact_table.h"
+#include "checkers/judging/fact_table.h"
 #include "harness/testing/oracle/testing_certify.h"
 #include "harness/testing/testing_property.h"
 #include "results/assessment/triage.h"
