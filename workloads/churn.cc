@@ -267,8 +267,12 @@ class Churn final : public Workload {
   bool has_plain_registers() const override { return true; }
   Value header() const override { return cas_register_header(); }
   std::vector<SettingInfo> options() const override {
-    return {{"cas", "true", "include compare-and-set (off for a target that lacks it)"},
-            {"delete", "true", "include deletes"},
+    return {{"cas",
+             "true",
+             "include compare-and-set (off for a target that lacks it)",
+             false,
+             {"false"}},
+            {"delete", "true", "include deletes", false, {"false"}},
             {"list", "auto",
              "list the cold keys: true, false, or auto for a target that has list but neither "
              "watches nor conditional writes"}};

@@ -74,7 +74,7 @@ class Register final : public Workload {
   bool has_plain_registers() const override { return true; }
   Value header() const override { return cas_register_header(); }
   std::vector<SettingInfo> options() const override {
-    return {{"cas", "true", "include compare-and-set (off for a target that lacks it)"},
+    return {{"cas", "true", "include compare-and-set (off for a target that lacks it)", false, {"false"}},
             {"distribution", "groups",
              "groups: clients contend in groups, on one key after another; uniform or zipfian: "
              "a benchmark of plain reads and writes over --keys (default 1000)"},

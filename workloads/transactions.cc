@@ -139,8 +139,8 @@ class Transactions final : public Workload {
   Value header() const override { return Value::object({{Symbol("model"), name_}}); }
   std::vector<SettingInfo> options() const override {
     return {{"max-steps", "4", "most reads and writes in one transaction"},
-            {"live-keys", "10", "keys in use at a time"},
-            {"writes-per-key", "32", "most writes before a key retires"},
+            {"live-keys", "10", "keys in use at a time", false, {"2", "40"}},
+            {"writes-per-key", "32", "most writes before a key retires", false, {"4", "128"}},
             {"guard-reads", "true",
              "false: on a store with only guarded writes, commit even if a key that was only read "
              "has changed"}};

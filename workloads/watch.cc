@@ -454,13 +454,13 @@ class WatchWorkload final : public Workload {
   std::vector<std::string> invariants() const override { return {"watch", "revisions"}; }
   Value header() const override { return Value::object({}); }
   std::vector<SettingInfo> options() const override {
-    return {{"compact", "true", "compact the store periodically (use false on a shared cluster)"},
-            {"txn", "true", "also change two keys in one transaction"},
-            {"list", "true", "begin each session with a list; false: with a watch from the current revision"},
-            {"compact-every", "100", "writes per compaction, roughly"},
+    return {{"compact", "true", "compact the store periodically (use false on a shared cluster)", false, {"false"}},
+            {"txn", "true", "also change two keys in one transaction", false, {"false"}},
+            {"list", "true", "begin each session with a list; false: with a watch from the current revision", false, {"false"}},
+            {"compact-every", "100", "writes per compaction, roughly", false, {"5", "30", "2000"}},
             {"span", "2s", "the longest that a watch stays open; it also ends after 1,000 events"},
-            {"write-interval", "5ms", "mean time between writes"},
-            {"hold", "0s", "keep one watch per node open for this long, through up to 200,000 events"},
+            {"write-interval", "5ms", "mean time between writes", false, {"500us", "50ms"}},
+            {"hold", "0s", "keep one watch per node open for this long, through up to 200,000 events", false, {"5s"}},
             {"future", "false", "also keep one watch per node open from a revision that never comes"}};
   }
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {

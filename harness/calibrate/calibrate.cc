@@ -11,7 +11,7 @@
 #include "harness/plan/describe.h"
 #include "harness/suite/executing/captured_process.h"
 #include "harness/suite/recording/records.h"
-#include "harness/suite/rounds.h"
+#include "harness/suite/suite_loop.h"
 #include "targets/stores/raft/planted/catalog.h"
 
 namespace assay {
@@ -193,11 +193,11 @@ class Calibration {
     return {};
   }
 
-  Result<RoundsResult> test_store(const PlantedBug& bug) {
-    RoundsOptions options{.folder = folder_of(bug.name),
-                          .jobs = options_.jobs,
-                          .fail_fast = bug.name != kCorrectStore,
-                          .storage = {.keep_valid_bytes = 0}};
+  Result<LoopResult> test_store(const PlantedBug& bug) {
+    LoopOptions options{.folder = folder_of(bug.name),
+                        .jobs = options_.jobs,
+                        .policy = {.fail_fast = bug.name != kCorrectStore, .explores = true},
+                        .storage = {.keep_valid_bytes = 0}};
     CertifyRequest request = folder_.request;
     if (is_simulated()) {
       request.settings["sim.bug"] = bug.name;
@@ -210,11 +210,10 @@ class Calibration {
     if (likely_ && bug.name != kCorrectStore) {
       const auto suite = make_suite(request, 0);
       if (!suite) return suite.error();
-      options.only =
-          likely_runs(*suite, likely_cases(bug.name), control_, folder_of(kCorrectStore));
-      if (options.only.empty()) return RoundsResult{};
+      options.only = likely_runs(*suite, likely_cases(bug.name), control_);
+      if (options.only.empty()) return LoopResult{};
     }
-    return run_rounds(request, options, *make_process_executor(options.folder), console_);
+    return run_loop(request, options, *make_process_executor(options.folder), console_);
   }
 
   StoreScore score_of(const PlantedBug& bug, const std::vector<CertificateCell>& records) const {

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "checkers/base/json_text.h"
-#include "harness/suite/recording/records.h"
 
 namespace assay {
 
@@ -15,25 +14,15 @@ std::vector<std::string> likely_cases(const std::string& bug) {
   return names;
 }
 
-std::vector<SuiteCell> likely_runs(const Suite& suite, const std::vector<std::string>& cases,
-                                   const std::vector<CertificateCell>& control,
-                                   const std::string& control_folder) {
-  std::vector<SuiteCell> runs;
+std::vector<PlannedRun> likely_runs(const Suite& suite, const std::vector<std::string>& cases,
+                                    const std::vector<CertificateCell>& control) {
+  std::vector<PlannedRun> runs;
   for (const std::string& name : cases)
-    for (const SuiteCell& first : suite.cells) {
-      const bool holds_it =
-          first.name == name || first.cell.id == name || first.purpose.packed.contains(name);
-      const auto record = std::ranges::find(control, first.cell.id, &CertificateCell::id);
-      if (!holds_it || !first.runs_beside.empty() || record == control.end() ||
-          record->status() != Status::kValid ||
-          std::ranges::count(runs, first.cell.id, [](const auto& run) { return run.cell.id; }) > 0)
+    for (const PlannedRun& run : suite.cells) {
+      const auto record = std::ranges::find(control, run.cell.id, &CertificateCell::id);
+      if (run.cell.id != name || record == control.end() || record->status() != Status::kValid)
         continue;
-      for (SuiteCell cell : suite.cells) {
-        if (cell.cell.id != first.cell.id && cell.runs_beside != first.cell.id) continue;
-        cell.priority = CasePriority::kRequired;
-        take_spec_as_run(*record, control_folder, cell.cell.spec);
-        runs.push_back(std::move(cell));
-      }
+      runs.emplace_back(run).need = Need::kRequired;
     }
   return runs;
 }

@@ -16,10 +16,9 @@ const std::vector<std::pair<std::string_view, std::string_view>>& likely_case_fi
 
 std::vector<std::string> likely_cases(const std::string& bug);  // the likeliest first
 
-// The runs of `suite` that hold one of `cases`, in that order. Each was valid with the correct
-// store, whose records and folder are given, and gets the load and the time that it had there.
-std::vector<SuiteCell> likely_runs(const Suite& suite, const std::vector<std::string>& cases,
-                                   const std::vector<CertificateCell>& control,
-                                   const std::string& control_folder);
+// Those of `cases` that the suite has, in that order, and that were valid with the correct store,
+// whose records are given.
+std::vector<PlannedRun> likely_runs(const Suite& suite, const std::vector<std::string>& cases,
+                                    const std::vector<CertificateCell>& control);
 
 }  // namespace assay

@@ -18,7 +18,7 @@ from typing import Any
 
 PROFILE_MEMBERS = {"name", "description", "fallback", "with_transactions", "each_token_kind",
                    "each_remaining_fault", "needs_first_fault", "each_listed_workload",
-                   "regression_of", "runs_last", "required", "with_actions",
+                   "required", "with_actions",
                    "soak_percent", "repetitions", "if_listed"}
 REFUSED = 254
 Case = dict[str, Any]

@@ -12,7 +12,7 @@
 #include "harness/plan/piped_program.h"
 #include "harness/signal_flag.h"
 #include "harness/suite/recording/suite_folder.h"
-#include "harness/suite/rounds.h"
+#include "harness/suite/suite_loop.h"
 #include "targets/api/target.h"
 
 namespace assay {
@@ -78,11 +78,10 @@ Result<CertifyRequest> request_of(const CertifyArgs& args) {
   request.nodes = args.nodes;
   request.label = args.label;
   request.no_trace = args.no_trace;
-  request.no_pack = args.no_pack;
   request.cases = args.cases;
   request.seed = args.seed ? *args.seed : std::random_device{}();
   if (auto taken = take_shard(args.shard, request); !taken) return taken.error();
-  request.time_limit = request.profile.time_budget.value_or(Nanos{});
+  request.time_limit = request.profile.time();
   if (!args.time_limit.empty() && args.resume.empty()) {
     const auto limit = suite_duration("--time-limit", args.time_limit);
     if (!limit) return limit.error();
@@ -220,8 +219,6 @@ int certify_verb(const CertifyArgs& args) {
   const auto failures = read_known_failures(args.known_failures, std::time(nullptr));
   if (!failures) return fail(failures.error());
   options.known_failures = *failures;
-  for (const KnownFailure& entry : failures->entries)
-    options.request.unpacked.insert(entry.cases.begin(), entry.cases.end());
   if (!args.resume.empty()) {
     const auto folder = suite_folder_of(args.resume);
     if (!folder) return fail(folder.error());

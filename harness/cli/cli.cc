@@ -437,19 +437,18 @@ class Cli {
     suite_option(sub->add_option("--shard", certify_.shard, "run part I of N of the suite; `assay merge` joins the parts"))
         ->type_name("I/N")
         ->check(not_empty());
-    sub->add_option("--max-time", certify_.max_time, "hard limit for any profile: run what the guarantees need, then what fits")
+    sub->add_option("--max-time", certify_.max_time, "hard limit for any profile: stop all runs after this time")
         ->type_name("TIME")
         ->check(not_empty());
     sub->add_option("--control-time", certify_.control_time,
-                    "time for diagnostic reruns on ext4 and untraced (default 3m); 0: no reruns at all")
+                    "the most time for diagnostic reruns on ext4 and untraced (default 3m); 0: none")
         ->type_name("TIME")
         ->check(not_empty());
     suite_option(
         sub->add_flag("--no-trace", certify_.no_trace,
                       "do not trace the store: no code coverage, thread stalls or auto clock"));
-    suite_option(sub->add_flag("--no-pack", certify_.no_pack, "run each test case on a cluster of its own"));
     sub->add_option("--time-limit", certify_.time_limit,
-                    "time budget of release or nightly; their first round always runs whole")
+                    "how long the suite searches, in place of the profile's time; its checklist always runs whole")
         ->type_name("TIME")
         ->check(not_empty());
     suite_option(sub->add_option("--nodes", certify_.nodes, "size of the cluster (default: the profile's)"))
@@ -617,7 +616,6 @@ class Cli {
                        ->type_name("DIR")
                        ->check(not_empty());
     for (CLI::Option* option : stored) resume->excludes(option->check(not_empty()));
-    resume->excludes(sub->add_flag("--no-pack", calibrate_.no_pack, "run each test case on a cluster of its own"));
     resume->excludes(sub->add_flag("--likely", calibrated_.likely, "try each bug only on the test cases that are likely to find it"));
     sub->add_option("--min-found", calibrated_.min_found, "exit 5 if fewer bugs are found (default 0)")->check(CLI::Range(0, 100'000));
     sub->add_option("--jobs", calibrate_.jobs, "number of parallel runs (default: by the machine's load)")

@@ -21,7 +21,7 @@ static Error unknown_experiment(const std::string& name) {
 static std::optional<Error> obstacle_to(const Experiment& experiment, std::optional<BackendKind> backend) {
   const auto runs = plan_experiment(experiment, 1, own_folder(), backend);
   if (!runs) return runs.error();
-  for (const PlannedRun& run : *runs) {
+  for (const PlannedExperimentRun& run : *runs) {
     const auto plan = make_trial_plan(run.cell.spec);
     if (!plan && exit_code(plan.error()) == kExitHarness) return plan.error();
   }

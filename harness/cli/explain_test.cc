@@ -34,7 +34,8 @@ TEST(Explain, KnowsTheTermsOfReportsAndCertificates) {
       "replica divergence, fencing token, aba, chain hash, error mapping, intent, logical update, "
       "search states, threshold, failure, description, gap, situation, scenario, "
       "control run, planted error, self-check, goal, excuse, set aside, final audit, sweep, "
-      "unchecked fact, failed call, crash point, segment, action, view, restore, fill, pack");
+      "unchecked fact, failed call, crash point, segment, action, view, restore, fill, checklist, "
+      "draw");
   for (std::string term; std::getline(terms >> std::ws, term, ',');)
     EXPECT_NE(explain_term(term), "") << term;
 }

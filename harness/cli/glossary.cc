@@ -89,7 +89,13 @@ const std::vector<GlossaryEntry>& glossary() {
        {},
        "A segment is the part of a soak between two checks. Only the last one keeps its "
        "history.\n"},
-      {"pack", {}, "A pack is one run that does the work of several test cases on one cluster.\n"},
+      {"checklist",
+       {},
+       "The checklist is the part of a suite that a certificate needs. It always runs whole.\n"},
+      {"draw",
+       {},
+       "A draw is a run that nobody wrote: a few faults, a workload and sizes, chosen at random\n"
+       "within the store's claims. A suite searches with draws once its checklist is done.\n"},
       {"unknown",
        {"undecided"},
        "UNKNOWN (exit 2): the check ran out of time or memory, the run was cut short, or a\n"

@@ -42,7 +42,7 @@ static Result<std::vector<FaultSpec>> faults_for_soak(const Plan& plan, const Te
   request.bin_dir = asked.bin_dir;
   if (asked.hosts.empty() && asked.net != NetMode::kPrivate) request.net = name_of(asked.net);
   if (auto probed = probe_machines(request, console); !probed) return probed.error();
-  const auto fitter = CaseFitter::make(request, 0);
+  const auto fitter = CaseFitter::make(request);
   if (!fitter) return fitter.error();
   return fitter->possible_faults();
 }

@@ -94,7 +94,7 @@ struct CertifyArgs {
   std::string probe;  // a folder
   std::string time_limit;  // empty: the profile's time budget
   std::string max_time, control_time;
-  bool no_trace = false, no_pack = false;
+  bool no_trace = false;
   std::map<std::string, std::string> timing;  // option of `run` -> value
   std::optional<int> nodes;
   std::string net, hosts;

@@ -34,8 +34,7 @@ Result<ComparedTarget> prepare_contender(Contender& contender, Console& console)
 Result<SuiteEnd> run_comparison(const ComparisonPlan& plan, const std::string& folder,
                                 std::vector<ComparedTarget>& targets, Console& console) {
   // One run at a time, and no longer second attempt: either would bias the figures.
-  SuiteOptions suite{
-      .size = plan.runs.size(), .jobs = 1, .attempts_max = 1, .waits_for_hosts = true};
+  SuiteOptions suite{.size = plan.runs.size(), .jobs = 1, .waits_for_hosts = true};
   suite.test_case = [&](size_t index) { return plan.runs[index].test_case; };
   suite.on_attempt = [&](const RunAttempt& attempt) {
     if (attempt.outcome() == RunOutcome::kInterrupted) return SuiteControl::kAbort;
@@ -197,7 +196,7 @@ Result<ExitCode> compare_targets(const CompareOptions& options, Console& console
   if (goes_on())
     end = run_comparison(plan_curve(*plan, *rates, throughputs_of(targets)), *folder, targets,
                          console);
-  for (int round = contenders->front().request.profile.rounds;
+  for (int round = contenders->front().request.profile.rounds.value_or(1);
        round < options.repetitions_max && goes_on(); ++round) {
     const auto more =
         plan_repetition(*contenders, round,

@@ -30,7 +30,7 @@ Result<ComparedTarget> runs_of_certificate(const std::filesystem::path& folder) 
     const bool warns =
         without_excused(cell.evidence, {}).findings.size() < cell.evidence.findings.size();
     if (cell.control_for || cell.status() == Status::kNotRun || warns ||
-        (cell.full_evidence().superseded && !is_violation(cell.status())))
+        (!cell.full_evidence().counts() && !is_violation(cell.status())))
       continue;
     ComparedRun run{.verdict = std::string(to_string(cell.status())),
                     .witness = cell.witness,

@@ -50,7 +50,7 @@ Result<CertifyRequest> shared_compare_request(const CompareOptions& options) {
   if (profile->time_budget && !options.repetitions)
     return input_error(
         "--profile: expected --repetitions with a profile that has a time budget, found none");
-  profile->rounds = options.repetitions.value_or(profile->rounds);
+  if (options.repetitions) profile->rounds = options.repetitions;
   profile->negative_controls.clear();
   if (given.nemesis) replace_fault_scenarios(*profile, *given.nemesis);
   for (ProfileCase& scenario : profile->cases) {
@@ -173,7 +173,7 @@ bool concerns_scenarios(const ItemId& id, const Profile& profile) {
 }
 
 // Without any of its faults, a scenario would run under a name that it does not deserve.
-bool lost_its_faults(const SuiteCell& cell, const Profile& profile) {
+bool lost_its_faults(const PlannedRun& cell, const Profile& profile) {
   const auto scenario = std::ranges::find(profile.cases, cell.name, &ProfileCase::name);
   if (scenario == profile.cases.end() || !wants_faults(*scenario)) return false;
   const auto& wanted = scenario->spec.nemesis;
@@ -184,7 +184,7 @@ bool lost_its_faults(const SuiteCell& cell, const Profile& profile) {
 }
 
 // Speed means little without durability, so a store that claims none loses power too.
-bool restore_power_loss(SuiteCell& cell, const CertifyRequest& request) {
+bool restore_power_loss(PlannedRun& cell, const CertifyRequest& request) {
   const auto scenario = std::ranges::find(request.profile.cases, cell.name, &ProfileCase::name);
   const Nemesis& fault = standard_nemesis(FaultEffect::kPowerLoss);
   const std::vector<FaultSpec> wanted = scenario->spec.nemesis.value_or(std::vector<FaultSpec>());
@@ -206,14 +206,12 @@ Result<void> add_repetition(const std::vector<Contender>& contenders, int round,
     const Contender& contender = contenders[index];
     if (!contender.folder.empty()) continue;
     const Profile& profile = contender.request.profile;
-    CertifyRequest request = contender.request;
-    request.no_pack = true;  // a scenario is one test case
-    auto suite = make_suite(request, round);
+    auto suite = make_suite(contender.request, round);
     if (!suite) return Error{contender.name + ": " + suite.error().message, suite.error().fault};
     std::erase_if(suite->inventory.items,
                   [&](const InventoryItem& one) { return !concerns_scenarios(one.id, profile); });
     bool runs_any = false;
-    for (SuiteCell& cell : suite->cells) {
+    for (PlannedRun& cell : suite->cells) {
       const bool is_unclaimed = lost_its_faults(cell, profile);
       if (is_unclaimed && !restore_power_loss(cell, contender.request)) continue;
       if (is_unclaimed)
@@ -291,7 +289,7 @@ Result<std::vector<Contender>> find_contenders(const CompareOptions& options) {
 Result<ComparisonPlan> plan_comparison(const std::vector<Contender>& contenders) {
   ComparisonPlan plan;
   const Profile& profile = contenders.front().request.profile;
-  for (int round = 0; round < profile.rounds; ++round) {
+  for (int round = 0; round < profile.rounds.value_or(1); ++round) {
     const auto is_due = [&](const std::string& name) {
       const auto scenario = std::ranges::find(profile.cases, name, &ProfileCase::name);
       return scenario == profile.cases.end() || scenario->repetitions == 0 ||

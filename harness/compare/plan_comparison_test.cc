@@ -77,7 +77,8 @@ std::map<Fulfilment, int> outcomes_of_gate(double ratio, double noise) {
     return Measurement{mean * (1 + noise * normal)};
   };
   const Requirement gate = *parse_requirement("throughput>0.9x");
-  const int first = load_profile("compare")->rounds, last = CompareOptions{}.repetitions_max;
+  const int first = load_profile("compare")->rounds.value_or(1),
+            last = CompareOptions{}.repetitions_max;
   std::map<Fulfilment, int> outcomes;
   for (int i = 0; i < 1000; ++i) {
     Samples before, after;

@@ -102,9 +102,9 @@ Result<void> put_over(const Value& members, const std::string& name, TestSpec& s
   return parse_spec(members.to_json(), name, spec);
 }
 
-Result<PlannedRun> plan_run(const Experiment& experiment, const ExperimentRun& run,
+Result<PlannedExperimentRun> plan_run(const Experiment& experiment, const ExperimentRun& run,
                             const std::string& x, uint64_t seed, const std::string& bin_dir) {
-  PlannedRun planned{&experiment, &run, x, {}};
+  PlannedExperimentRun planned{&experiment, &run, x, {}};
   planned.cell.id = file_safe(experiment.name + "--" + run.name + (x.empty() ? "" : "--" + x));
   TestSpec& spec = planned.cell.spec;
   for (const Value& members : {substituted(experiment.spec, x), substituted(run.with, x)}) {
@@ -118,7 +118,7 @@ Result<PlannedRun> plan_run(const Experiment& experiment, const ExperimentRun& r
   return planned;
 }
 
-Result<void> choose_backend(PlannedRun& planned, std::optional<BackendKind> asked) {
+Result<void> choose_backend(PlannedExperimentRun& planned, std::optional<BackendKind> asked) {
   TestSpec& spec = planned.cell.spec;
   if (!planned.experiment->spec["backend"].is_null() || !planned.run->with["backend"].is_null()) {
     if (asked.value_or(spec.backend) == spec.backend) return {};
@@ -204,10 +204,10 @@ const Experiment* find_experiment(std::string_view name) {
   return nullptr;
 }
 
-Result<std::vector<PlannedRun>> plan_experiment(const Experiment& experiment, uint64_t seed,
+Result<std::vector<PlannedExperimentRun>> plan_experiment(const Experiment& experiment, uint64_t seed,
                                                 const std::string& bin_dir,
                                                 std::optional<BackendKind> backend) {
-  std::vector<PlannedRun> all;
+  std::vector<PlannedExperimentRun> all;
   const std::vector<std::string> once{""};
   for (const std::string& x : experiment.x_values.empty() ? once : experiment.x_values) {
     for (const ExperimentRun& run : experiment.runs) {
@@ -222,7 +222,7 @@ Result<std::vector<PlannedRun>> plan_experiment(const Experiment& experiment, ui
   return all;
 }
 
-std::string mismatch_of(const PlannedRun& planned, const RunAttempt& result) {
+std::string mismatch_of(const PlannedExperimentRun& planned, const RunAttempt& result) {
   const ExperimentRun& run = *planned.run;
   if (!result.verdict) return "no verdict: " + result.reason;
   if (result.code == kExitHarness) return "the harness failed: " + result.reason;

@@ -73,19 +73,19 @@ const Experiment* find_experiment(std::string_view name);  // nullptr when there
 Result<Experiment> parse_experiment(const std::string& text, const std::string& name);
 
 // One run of an experiment at one value of its sweep.
-struct PlannedRun {
+struct PlannedExperimentRun {
   const Experiment* experiment = nullptr;
   const ExperimentRun* run = nullptr;
   std::string x;  // empty: no sweep
   TestCase cell;
 };
 // Errors are those of the specs: programmer's mistakes that tests find.
-Result<std::vector<PlannedRun>> plan_experiment(const Experiment& experiment, uint64_t seed,
+Result<std::vector<PlannedExperimentRun>> plan_experiment(const Experiment& experiment, uint64_t seed,
                                                 const std::string& bin_dir,
                                                 std::optional<BackendKind> backend = std::nullopt);
 
 // Whether it came out as expected; else in which way not, as a sentence.
-std::string mismatch_of(const PlannedRun& planned, const RunAttempt& result);
+std::string mismatch_of(const PlannedExperimentRun& planned, const RunAttempt& result);
 
 // The answer to an operation in a word: "ok", "unknown", or of a refusal: "conflict" (another version is
 // there), "already exists" (it was to be absent), "not found" (it is absent), "compacted" (of a watch: what

@@ -35,7 +35,7 @@ TEST(Experiments, CanBePlannedWithOneSeedAndEveryRunHasAFileOfItsOwn) {
     for (const ExperimentRun& run : experiment.runs)
       runs += std::max<size_t>(1, run.x_values.size());
     EXPECT_EQ(planned->size(), runs);
-    for (PlannedRun& run : *planned) {
+    for (PlannedExperimentRun& run : *planned) {
       EXPECT_TRUE(ids.insert(run.cell.id).second) << run.cell.id;
       EXPECT_EQ(run.cell.spec.seed, 7u);
       if (run.cell.spec.target == "kubernetes") run.cell.spec.set["kubernetes.apiserver"] = "/bin/true";
@@ -73,7 +73,7 @@ TEST(Experiments, AnswersAreOfStepsThatTheScriptNames) {
   for (const Experiment& experiment : all_experiments()) {
     auto planned = plan_experiment(experiment, 7, ".");
     ASSERT_TRUE(planned.ok());
-    for (const PlannedRun& run : *planned) {
+    for (const PlannedExperimentRun& run : *planned) {
       std::set<std::string> names;
       if (run.cell.spec.script.is_array())
         for (const Value& step : run.cell.spec.script.as_array())

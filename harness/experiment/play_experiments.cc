@@ -20,7 +20,7 @@ namespace assay {
 namespace {
 
 struct Played {
-  PlannedRun planned;
+  PlannedExperimentRun planned;
   std::optional<RunAttempt> result;
   std::vector<RunAttempt> attempts;  // all of them; `result` is the last
   std::string beyond_verdict;       // how its history is not as expected, though the verdict may be
@@ -81,11 +81,11 @@ class Play {
     folder_ = *made;
     const auto simulated = std::ranges::count_if(played_, [](const Played& played) { return played.planned.cell.spec.backend == BackendKind::kSim; });
     console_.note(fmt::format("seed {}, {} ({} simulated), results in {}", options_.seed, counted(played_.size(), "run", "runs"), simulated, folder_));
+    while (queue_.size() < played_.size()) queue_.push_back(queue_.size());
     const SuiteOptions suite{
-        .size = played_.size(),
-        .test_case = [this](size_t index) { return played_[index].planned.cell; },
+        .test_case = [this](size_t index) { return test_case(index); },
         .on_attempt = [this](const RunAttempt& attempt) { return take(attempt); },
-        .lacks_evidence = [this](const RunAttempt& attempt) { return played_[attempt.test_case].undecided(); },
+        .progress = [this] { return fmt::format("{}/{}", ended_, queue_.size()); },
         .jobs = options_.jobs};
     const auto end = run_suite(suite, *make_process_executor(folder_), console_);
     if (end && *end != SuiteEnd::kInterrupted) return conclude();
@@ -99,16 +99,30 @@ class Play {
       if (!experiment->pending.empty()) continue;
       auto planned = plan_experiment(*experiment, options_.seed, options_.bin_dir, options_.backend);
       if (!planned) return planned.error();
-      for (PlannedRun& run : *planned) played_.emplace_back().planned = std::move(run);
+      for (PlannedExperimentRun& run : *planned) played_.emplace_back().planned = std::move(run);
     }
     return {};
   }
 
+  std::optional<TestCase> test_case(size_t index) const {
+    if (index == queue_.size()) return std::nullopt;
+    const Played& played = played_[queue_[index]];
+    TestCase next = played.planned.cell;
+    next.attempt = static_cast<int>(played.attempts.size()) + 1;
+    lengthen(next.spec, played.failed() ? 1 : next.attempt);
+    return next;
+  }
+
+  // A run that is undecided gets three tries, each longer, and a harness failure two.
   SuiteControl take(const RunAttempt& attempt) {
     if (attempt.outcome() == RunOutcome::kInterrupted) return SuiteControl::kContinue;
-    Played& played = played_[attempt.test_case];
+    ++ended_;
+    Played& played = played_[queue_[attempt.test_case]];
     played.result = played.attempts.emplace_back(attempt);
     played.read_history_of_run();
+    const bool may_hide_violation = attempt.verdict && attempt.verdict->safety == Safety::kUnknown;
+    if (played.failed() ? played.attempts.size() < 2 : played.undecided() && !may_hide_violation && played.attempts.size() < 3)
+      queue_.push_back(queue_[attempt.test_case]);
     const std::string mismatch = played.mismatch();
     if (mismatch.empty() || played.failed() || played.undecided()) return SuiteControl::kContinue;
     console_.note(played.planned.cell.id + ": NOT AS EXPECTED: " + mismatch);
@@ -159,7 +173,7 @@ class Play {
   }
 
   static std::string retried_rows(const Played& played) {
-    const PlannedRun& planned = played.planned;
+    const PlannedExperimentRun& planned = played.planned;
     std::string rows;
     for (size_t i = 0; i + 1 < played.attempts.size(); ++i) {
       const RunAttempt& attempt = played.attempts[i];
@@ -171,7 +185,7 @@ class Play {
   }
 
   static std::string row(const Played& played, const std::string& mismatch) {
-    const PlannedRun& planned = played.planned;
+    const PlannedExperimentRun& planned = played.planned;
     std::string witness = played.result ? played.result->witness() : "";
     for (char& c : witness)
       if (c == '|' || c == '\n') c = '/';
@@ -184,7 +198,7 @@ class Play {
   }
 
   static Value as_value(const Played& played, const std::string& mismatch) {
-    const PlannedRun& planned = played.planned;
+    const PlannedExperimentRun& planned = played.planned;
     Value::Array attempts;
     for (const RunAttempt& attempt : played.attempts)
       attempts.push_back(Value::object({{Symbol("seen"), Value(attempt.word())},
@@ -291,6 +305,8 @@ class Play {
   Console& console_;
   std::string folder_;
   std::vector<Played> played_;
+  std::vector<size_t> queue_;  // of those, in the order of their attempts
+  size_t ended_ = 0;
   std::vector<std::string> problems_;
   std::string matrices_;  // as tables
 };

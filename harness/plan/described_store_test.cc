@@ -15,12 +15,12 @@ namespace {
 
 // Each test case with its workload, faults, token type and checkers.
 std::vector<std::string> planned_cases(const std::string& target) {
-  CertifyRequest request{.target = target, .no_pack = true};
+  CertifyRequest request{.target = target};
   request.profile = *load_profile("quick");
   const auto suite = make_suite(request, 0);
   if (!suite) return {target + ": " + suite.error().message};
   std::vector<std::string> cases = {PlainForm().write(suite->obligations).to_json()};
-  for (const SuiteCell& cell : suite->cells) {
+  for (const PlannedRun& cell : suite->cells) {
     const auto plan = make_plan(cell.cell.spec);
     if (!plan) return {target + ": " + plan.error().message};
     const auto is_custom = [](const PlannedFault& fault) {

@@ -19,7 +19,7 @@
 #include "harness/plan/recovery.h"
 #include "harness/plan/roles.h"
 #include "harness/plan/settings.h"
-#include "harness/plan/swarm.h"
+#include "harness/plan/draw.h"
 #include "harness/plan/upgrade.h"
 #include "harness/plan/workload_choice.h"
 #include "targets/adapters/exec/running_cluster.h"
@@ -215,7 +215,6 @@ Result<Plan> plan_target(const TestSpec& spec, const TargetInfo* loaded) {
   plan.spec = with_role_settings(plan.spec, plan.seed, *info);
   plan.warnings = info->warnings;
   plan.unmapped_roles = unmapped_roles(spec, *info);
-  if (spec.swarm) plan.spec = draw_swarm(plan.spec, plan.seed, *info);
   if (auto chosen = choose_workload(plan, *info); !chosen) return chosen.error();
   auto settings = settings_of(plan.spec, *info);
   if (!settings) return settings.error();
@@ -282,6 +281,7 @@ Result<void> plan_load(Plan& plan) {
 }
 
 Result<Plan> make_plan(const TestSpec& spec, const TargetInfo* loaded, const std::string& key_prefix) {
+  if (spec.swarm) return plan_swarm(spec, loaded, key_prefix);
   auto planned = plan_target(spec, loaded);
   if (!planned) return planned.error();
   Plan plan = std::move(*planned);

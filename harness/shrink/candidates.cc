@@ -11,7 +11,7 @@
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/beside.h"
 #include "harness/plan/episodes.h"
-#include "harness/suite/planning/variations.h"
+#include "harness/plan/spec_edits.h"
 #include "nemesis/faults/thread_stall.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/schedule/sequences.h"

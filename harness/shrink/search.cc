@@ -192,10 +192,7 @@ class Shrinker {
     std::vector<Reproduction> measured(specs.size());
     for (size_t i = 0; i < specs.size(); ++i) measured[i].spec = specs[i];
     if (stopped()) return measured;
-    SuiteOptions suite{.size = specs.size() * runs,
-                       .jobs = options_.jobs,
-                       .attempts_max = 1,
-                       .deadline = deadline_};
+    SuiteOptions suite{.size = specs.size() * runs, .jobs = options_.jobs, .deadline = deadline_};
     suite.test_case = [&, round = ++rounds_](size_t index) {
       return TestCase{.id = fmt::format("{}-{}-{}", stage, round, index + 1),
                       .spec = specs[index / runs]};

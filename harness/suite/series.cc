@@ -31,10 +31,7 @@ SeriesResult run_series(const SeriesOptions& options, Console& console) {
   SeriesResult result;
   Value::Array runs;
   std::vector<RunEvidence> failed_runs;
-  SuiteOptions suite{.size = options.size,
-                     .test_case = options.test_case,
-                     .jobs = options.jobs,
-                     .attempts_max = 1};
+  SuiteOptions suite{.size = options.size, .test_case = options.test_case, .jobs = options.jobs};
   suite.on_attempt = [&](const RunAttempt& attempt) {
     ++result.finished;
     ++result.verdicts[attempt.word()];

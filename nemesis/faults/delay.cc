@@ -80,9 +80,9 @@ class Delay : public Nemesis {
 }  // namespace
 
 std::vector<SettingInfo> delay_options() {
-  return {{"by", "100ms", "delay added to every packet"},
+  return {{"by", "100ms", "delay added to every packet", false, {"5ms", "30ms", "300ms"}},
           {"jitter", "100ms", "maximum extra random delay per packet"},
-          {"reorder", "false", "allow packet reordering"},
+          {"reorder", "false", "allow packet reordering", false, {"true"}},
           {"duplicate", "0", "percentage of packets duplicated"}};
 }
 

@@ -81,7 +81,7 @@ NodeFaultKind power_loss() {
                   {"filesystem", "fuse",
                    "fuse (a model that explores rare outcomes), or a real ext4 or xfs on a loop device"},
                   {"hang_ms", "50", "syncs hang for this long before the power fails"},
-                  {"overlap_ms", "0", "the last syncs before that return this much later, while other threads can write"},
+                  {"overlap_ms", "0", "the last syncs before that return this much later, while other threads can write", false, {"5", "20"}},
                   spare_option()};
   kind.read = [](SettingsReader& settings) {
     settings.number("seed", 0, INT64_MAX, "a whole number");
@@ -100,8 +100,8 @@ NodeFaultKind disk_error() {
   kind.kind = "disk-error";
   kind.summary = "fails a system call on the data directory with EIO, then restarts the store";
   kind.deck = {"one", "minority", "leader"};
-  kind.options = {{"call", "fsync", "system call to fail: fsync, write or read"},
-                  {"nth", "1", "fail the Nth such call after the fault starts"}};
+  kind.options = {{"call", "fsync", "system call to fail: fsync, write or read", false, {"write"}},
+                  {"nth", "1", "fail the Nth such call after the fault starts", false, {"2", "5"}}};
   kind.read = [](SettingsReader& settings) {
     settings.one_of("call", {"fsync", "write", "read"});
     settings.number("nth", 1, INT64_MAX, "a number of at least 1");
@@ -134,7 +134,7 @@ NodeFaultKind disk_delay() {
                  .silent = true};
   kind.summary = "delays every sync in the data directory";
   kind.deck = {"one", "minority", "leader"};
-  kind.options = {{"sync_ms", "200", "each sync takes this much longer"}};
+  kind.options = {{"sync_ms", "200", "each sync takes this much longer", false, {"20", "80", "500", "1000"}}};
   kind.read = [](SettingsReader& settings) {
     // A process cannot be killed while it waits, and agents wait only seconds for that.
     settings.number("sync_ms", 1, 1000, "milliseconds from 1 to 1000");

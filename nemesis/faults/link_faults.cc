@@ -77,7 +77,7 @@ const Nemesis& loss_nemesis() {
       {"loss",
        FaultEffect::kPacketLoss,
        "drops random packets between nodes",
-       {"percent", "30", "percentage of packets dropped"},
+       {"percent", "30", "percentage of packets dropped", false, {"5", "60"}},
        "percent",
        [](SettingsReader& settings) { return settings.number("percent", 1, 100); },
        "nftables (root, or user namespaces)"});

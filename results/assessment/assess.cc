@@ -35,12 +35,14 @@ ItemStatus item_status_of(const GuaranteeResult& row) {
 
 Inventory with_statuses(Inventory inventory, RunList runs,
                         const std::vector<GuaranteeResult>& rows) {
-  ItemSet tested, left_out;
+  ItemSet tested, searched, left_out;
   for (const RunEvidence& run : runs) {
-    tested.merge(run.tested_items());
+    (run.purpose.is_search() ? searched : tested).merge(run.tested_items());
     left_out.insert(run.purpose.left_out.begin(), run.purpose.left_out.end());
   }
   for (InventoryItem& one : inventory.items) {
+    // What the store declares is a goal, which only the checklist can reach.
+    if (!one.declared && searched.contains(one.id)) tested.insert(one.id);
     if (one.status == ItemStatus::kTested) one.status = ItemStatus::kNotReached;
     if (one.status == ItemStatus::kNotReached && left_out.contains(one.id)) {
       one.status = ItemStatus::kExcluded;
@@ -68,7 +70,7 @@ class Concluder {
             const Inventory& inventory, Triggers known)
       : runs_(runs), untestable_(untestable.with_left_out(runs)), known_(std::move(known)) {
     for (const RunEvidence& run : runs)
-      if (!run.purpose.control_run && !run.purpose.repeats_failure)
+      if (!run.purpose.is_search() && !run.purpose.control_run && !run.purpose.repeats_failure)
         add_new_triggers(run.purpose.avoided, avoided_);
     conclusion_.verdict = Status::kValid;
     for (const Obligation& obligation : obligations.guarantees)
@@ -136,11 +138,11 @@ class Concluder {
   static Status weight_of(const RunEvidence& run) {
     const Status outcome = run.outcome();
     const bool incomplete = outcome == Status::kFailed || outcome == Status::kNotRun;
-    if (run.control_for) return incomplete && !run.superseded ? outcome : Status::kValid;
+    if (run.control_for) return incomplete && run.counts() ? outcome : Status::kValid;
     if (is_violation(outcome)) return outcome;
-    if (run.superseded && !run.findings.empty())
+    if (!run.counts() && !run.findings.empty())
       return Status::kBlocked;  // before its harness failed
-    return run.superseded || (run.purpose.beyond_claims && !incomplete) ? Status::kValid : outcome;
+    return !run.counts() || (run.purpose.beyond_claims && !incomplete) ? Status::kValid : outcome;
   }
 
   std::vector<std::string> runs_that_are(Status status) const {
@@ -154,7 +156,7 @@ class Concluder {
   std::vector<std::string> missed_controls() const {
     std::vector<std::string> names;
     for (const RunEvidence& run : runs_)
-      if (run.control_for && !run.superseded && !run.is_detected()) names.push_back(run.name);
+      if (run.control_for && run.counts() && !run.is_detected()) names.push_back(run.name);
     return names;
   }
 
@@ -232,11 +234,10 @@ class Concluder {
   }
 
   void explain_valid() {
-    size_t decided = 0;
-    DistinctRuns distinct;
-    for (const RunEvidence& run : runs_)
-      decided += !run.control_for && !run.superseded && run.outcome() == Status::kValid &&
-                 distinct.is_new(run);
+    const size_t decided = std::ranges::count_if(runs_, [](const RunEvidence& run) {
+      return !run.control_for && (run.counts() || run.set_aside == SetAside::kSearch) &&
+             run.outcome() == Status::kValid;
+    });
     const size_t held = guarantees_that_are(Status::kValid).size();
     const size_t accepted =
         std::ranges::count_if(conclusion_.guarantees, &GuaranteeResult::accepted);
@@ -345,7 +346,7 @@ void add_excuses(const RunEvidence& run, std::vector<RunExcuse>& all) {
                     "a power loss under strict POSIX directory rules, which the store does not "
                     "claim to survive"},
                    warning->fingerprint});
-  if (run.superseded && !run.purpose.repeats_failure && causes.empty())
+  if (run.set_aside == SetAside::kRetried && causes.empty())
     all.push_back(
         {run.name,
          run.run_folder,
@@ -454,7 +455,7 @@ Assessment assess(const Obligations& obligations, std::span<const RunEvidence> r
   for (const RunEvidence& run : runs) {
     if (!run.control_for && !run.purpose.control_run && !run.purpose.tracer_crashes)
       add_excuses(run, assessment.excuses);
-    if (!run.superseded && counted_in_suite(run, known).completion != run.completion)
+    if (run.counts() && counted_in_suite(run, known).completion != run.completion)
       assessment.skipped.push_back(run.name);
   }
   std::ranges::stable_sort(assessment.excuses, {},

@@ -37,7 +37,8 @@ struct RequiredFaultResult {
   FaultEffect fault = FaultEffect::kOther;
   int64_t took_effect = 0;
   bool untestable = false;
-  int64_t runs = 0;  // in which it took effect; not stored
+  int64_t runs = 0;     // in which it took effect; not stored
+  bool is_met = false;  // it has hit the nodes that it must; not stored
 };
 
 struct GuaranteeResult {

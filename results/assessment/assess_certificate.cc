@@ -5,7 +5,6 @@
 #include "checkers/base/formatting.h"
 #include "checkers/witness/words.h"
 #include "results/assessment/certificate.h"
-#include "results/assessment/ledger.h"
 
 namespace assay {
 namespace {
@@ -92,14 +91,7 @@ RunEvidence CertificateCell::full_evidence() const {
   RunEvidence full = evidence;
   full.name = id;
   full.workload = workload;
-  full.superseded = evidence.purpose.repeats_failure &&
-                    (evidence.completion != Status::kFailed || evidence.purpose.tracer_crashes ||
-                     evidence.purpose.control_run);
-  // A rerun has one attempt, and owes nothing.
-  full.superseded |=
-      is_replaced || (evidence.purpose.control_run && evidence.completion != Status::kValid);
-  if (const auto& packed = evidence.purpose.packed; !packed.empty())
-    full.pack = fmt::format("{} {}", *packed.begin(), seed);
+  full.set_aside = why_set_aside(evidence);
   full.run_folder = run_folder;
   full.operations = ok;
   full.control_for = control_for;
@@ -108,8 +100,16 @@ RunEvidence CertificateCell::full_evidence() const {
   return full;
 }
 
+std::vector<RunEvidence> CertificateCell::evidence_of_attempts() const {
+  std::vector<RunEvidence> runs;
+  for (const CertificateCell* attempt : attempts()) {
+    RunEvidence& run = runs.emplace_back(attempt->full_evidence());
+    if (attempt != this && run.counts()) run.set_aside = SetAside::kRetried;
+  }
+  return runs;
+}
+
 void assess_certificate(Certificate& certificate, const KnownFailures& known) {
-  mark_replaced_packs(certificate);
   std::map<std::string, std::set<PlantedKind>> undetected;  // by workload
   for (const CertificateCell& cell : certificate.cells)
     for (const CertificateCell* attempt : cell.attempts())
@@ -117,10 +117,9 @@ void assess_certificate(Certificate& certificate, const KnownFailures& known) {
         if (!detected) undetected[cell.workload].insert(kind);
   std::vector<RunEvidence> runs;
   for (const CertificateCell& cell : certificate.cells) {
-    for (const CertificateCell* attempt : cell.attempts()) {
-      runs.push_back(attempt->full_evidence());
-      runs.back().superseded |= attempt != &cell;
-      runs.back().undetected = undetected[cell.workload];
+    for (RunEvidence& run : cell.evidence_of_attempts()) {
+      run.undetected = undetected[cell.workload];
+      runs.push_back(std::move(run));
     }
   }
   Assessment& assessment = certificate.assessment;
@@ -158,16 +157,43 @@ std::vector<std::string> limits_of(const Certificate& certificate, Guarantee gua
   return limits;
 }
 
+SearchCounts count_search(const Certificate& certificate) {
+  SearchCounts counts;
+  bool is_done = true;
+  for (const CertificateCell& cell : certificate.cells) {
+    const RunPurpose& purpose = cell.evidence.purpose;
+    if (purpose.control_run || purpose.tracer_crashes) continue;
+    if (purpose.is_search()) {
+      ++(purpose.source == RunSource::kDrawn ? counts.drawn : counts.written);
+      counts.dropped += cell.status() != Status::kValid && !is_violation(cell.status());
+    } else if (purpose.source != RunSource::kSoak) {
+      is_done &= cell.status() != Status::kNotRun;
+      counts.checklist_time = std::max(counts.checklist_time, milliseconds(cell.elapsed_ms));
+    }
+  }
+  if (!is_done) counts.checklist_time = {};
+  return counts;
+}
+
+Nanos first_seen(const Certificate& certificate, const Failure& failure) {
+  std::set<std::pair<std::string, std::string>> runs;
+  for (const FailedRun& run : failure.runs) runs.emplace(run.name, run.run_folder);
+  Nanos first = kNever;
+  for (const CertificateCell& cell : certificate.cells)
+    for (const CertificateCell* attempt : cell.attempts())
+      if (runs.contains({attempt->id, attempt->run_folder}))
+        first = std::min(first, milliseconds(attempt->elapsed_ms));
+  return first == kNever ? Nanos{} : first;
+}
+
 RunCounts count_runs(const Certificate& certificate) {
   RunCounts counts;
-  DistinctRuns decided, failed;
   for (const CertificateCell& cell : certificate.cells) {
     if (cell.control_for || cell.evidence.purpose.is_diagnostic()) continue;
     const Status status = without_excused(cell.evidence, {}).outcome();
     if (cell.status() != Status::kValid && !is_violation(status)) continue;
-    const RunEvidence run = cell.full_evidence();
-    counts.runs += decided.is_new(run);
-    counts.invalid += status == Status::kInvalid && failed.is_new(run);
+    ++counts.runs;
+    counts.invalid += status == Status::kInvalid;
     counts.operations += cell.ok;
   }
   return counts;

@@ -129,9 +129,11 @@ TEST(Assess, IsNeverBetterThanItsWorstTestCase) {
   for (const Status status : {kVacuous, kUnknown, kFailed})
     EXPECT_EQ(conclude({passing(), {.completion = status}}).verdict, status);
   EXPECT_EQ(conclude({passing(), {.completion = kNotRun}}).verdict, kVacuous);
-  EXPECT_EQ(conclude({passing(), {.completion = kVacuous, .superseded = true}}).verdict, kValid);
+  EXPECT_EQ(
+      conclude({passing(), {.completion = kVacuous, .set_aside = SetAside::kRetried}}).verdict,
+      kValid);
   RunEvidence earlier = failing(violation("durable"));
-  earlier.superseded = true;
+  earlier.set_aside = SetAside::kRetried;
   EXPECT_EQ(ids_with(conclude({earlier, passing()}), kInvalid), "H3 H5 V1");
 }
 
@@ -287,7 +289,7 @@ TEST(Assess, AFailureAfterAPowerLossBeyondTheClaimsIsAWarning) {
 }
 
 TEST(Assess, TheVerdictNamesAnOutageThatARetryReplaced) {
-  RunEvidence first{.completion = kUnknown, .name = "restarts", .superseded = true};
+  RunEvidence first{.completion = kUnknown, .name = "restarts", .set_aside = SetAside::kRetried};
   EXPECT_THAT(conclude({first, passing()}).reason, testing::EndsWith("; 1 retry"));
   first.excuses = {{ExcuseCause::kHost, "no operation succeeded", "host stalled"}};
   EXPECT_THAT(conclude({first, passing()}).reason,
@@ -325,7 +327,7 @@ class RandomSuite {
     while (!one_in(3)) runs_.push_back(passing());
     for (RunEvidence& run : runs_) {
       if (obligations_.token_kinds.empty()) run.token_kind.clear();
-      run.superseded = one_in(12);
+      if (one_in(12)) run.set_aside = SetAside::kRetried;
       run.purpose.beyond_claims = one_in(8);
       if (one_in(6)) run = without(run, kRequiredFaults[rng_.below(4)]);
     }

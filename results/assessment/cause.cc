@@ -4,7 +4,6 @@
 #include <boost/dynamic_bitset.hpp>
 #include <cmath>
 #include <map>
-#include <set>
 
 #include "results/assessment/exposure.h"
 
@@ -15,7 +14,7 @@ namespace {
 constexpr size_t kSuspectsMax = 24, kTriggersMax = 3, kHypothesesKept = 24;
 constexpr double kCertainty = 0.9, kPresumption = 0.5;
 
-// Odds before any run. They decide what is tried first, and a few runs outweigh them.
+// Odds before any run. A few runs outweigh them.
 constexpr double kNeedsNothing = 0.2, kNeedsFault = 0.1, kNeedsDetail = 0.02;
 constexpr double kForLatestFault = 3;
 constexpr double kNodeStopsOnFile[] = {0.8, 0.5, 0.1};  // by FileHarm
@@ -25,7 +24,6 @@ using Clusters = boost::dynamic_bitset<>;
 struct Cluster {
   std::vector<Exposure> exposures;  // before its failure
   bool failed = false;
-  const RunEvidence* rerun = nullptr;  // if it repeats a failed test case
 };
 
 struct Suspect {
@@ -82,7 +80,7 @@ class Inquiry {
         if ((!best || hypothesis.met < best->met) && certainty_of(one) >= certainty)
           best = hypothesis;
       };
-      if (!hypothesis.has_control) continue;
+      if (cause.failed < 2 || hypothesis.not_met == 0) continue;
       narrow(cause.proven, kCertainty);
       narrow(cause.presumed, kPresumption);
     }
@@ -94,25 +92,19 @@ class Inquiry {
   // A run passes only if the check that found the failure had something to check.
   void take_clusters(std::span<const Occurrence> seen, std::span<const RunEvidence> runs) {
     std::map<std::string, Nanos> failed_at;
-    std::set<std::string> names;
     for (const Occurrence& one : seen) {
       if (one.run->completion == Status::kFailed) continue;  // its faults are not known
       Nanos& time = failed_at.try_emplace(one.run->cluster(), kNever).first->second;
       time = std::min(time, one.finding->time);
-      names.insert(one.run->name);
     }
     std::map<std::string, Cluster> by_name;
     for (const RunEvidence& run : runs) {
       const auto failure = failed_at.find(run.cluster());
       const bool failed = failure != failed_at.end();
-      const auto& control = run.purpose.control_run;
-      const bool is_rerun = control && !run.purpose.is_diagnostic() && names.contains(control->of);
-      if (is_rerun) reruns_.push_back(&run);
       if (run.control_for || (!failed && !run.checks.contains(seen.front().finding->check)))
         continue;
       Cluster& cluster = by_name[run.cluster()];
       cluster.failed = failed;
-      if (is_rerun) cluster.rerun = &run;
       std::ranges::move(exposures_before(run, failed ? failure->second : kNever),
                         std::back_inserter(cluster.exposures));
     }
@@ -199,19 +191,11 @@ class Inquiry {
     Hypothesis made{.met = static_cast<int64_t>(one.met.count()),
                     .not_met = static_cast<int64_t>((~one.met).count())};
     for (const Suspect* suspect : one.suspects) made.triggers.push_back(suspect->exposure.trigger);
-    made.was_tried = std::ranges::any_of(reruns_, [&](const RunEvidence* run) {
-      return std::ranges::all_of(made.triggers, [&](const Trigger& trigger) {
-        return std::ranges::count(run->purpose.avoided, trigger) > 0;
-      });
-    });
-    for (size_t i = 0; i < clusters_.size(); ++i)
-      made.has_control |= clusters_[i].rerun != nullptr && !one.met[i];
     return made;
   }
 
   std::vector<Cluster> clusters_;
   Clusters failed_;
-  std::vector<const RunEvidence*> reruns_;
   std::vector<Suspect> suspects_;
   std::vector<Weighed> weighed_;
 };

@@ -16,14 +16,13 @@ namespace assay {
 struct Hypothesis {
   Triggers triggers;
   int64_t met = 0, not_met = 0;  // clusters that looked for the failure
-  bool was_tried = false;        // by a rerun of a failed test case without the triggers
-  bool has_control = false;      // such a rerun met none of them, and passed
 };
 
 struct Cause {
   int64_t failed = 0;              // clusters
   std::vector<Hypothesis> likely;  // the likeliest first
-  // The narrowest one that has a control, and almost certainly includes the real trigger.
+  // The narrowest one that almost certainly includes the real trigger. That takes two runs that
+  // failed, and one without the triggers that did not.
   std::optional<Hypothesis> proven;
   std::optional<Hypothesis> presumed;  // that, or else one that more likely includes it than not
 };

@@ -31,10 +31,6 @@ class CauseTest : public testing::Test {
       if (!crashes) run.findings.clear();
     }
   }
-  void add_control(const std::vector<FaultTally>& faults) {
-    add(1, faults, false);
-    runs_.back().purpose.control_run = {Control::kWithout, "case0"};
-  }
   std::string proven() const {
     const Cause cause = group_failures(runs_, {}).at(0).cause;
     return triggers_text(cause.proven.value_or(Hypothesis{}).triggers);
@@ -47,11 +43,10 @@ class CauseTest : public testing::Test {
   std::vector<RunEvidence> runs_;
 };
 
-TEST_F(CauseTest, NeedsAControl) {
+TEST_F(CauseTest, NeedsRunsWithoutTheTrigger) {
   add(4, {kPause, kKill}, true);
-  add(12, {kPause}, false);
   EXPECT_EQ(proven(), "");
-  add_control({kPause});
+  add(13, {kPause}, false);
   EXPECT_EQ(proven(), "restart") << "no run has told a kill from an orderly restart";
   add(8, {kRestart}, false);
   EXPECT_EQ(proven(), "kill");
@@ -60,7 +55,7 @@ TEST_F(CauseTest, NeedsAControl) {
 TEST_F(CauseTest, ALikelyTriggerIsNeitherReportedNorProposed) {
   add(2, {kPause}, true);
   add(1, {kPause}, false);
-  add_control({});
+  add(1, {}, false);
   EXPECT_EQ(proven(), "");
   EXPECT_EQ(triggers_text(proposed().triggers()), "");
 }
@@ -68,7 +63,7 @@ TEST_F(CauseTest, ALikelyTriggerIsNeitherReportedNorProposed) {
 TEST_F(CauseTest, AFailureThatNeverRepeatedGetsNoTriggerInItsEntry) {
   add(1, {kPause}, true);
   add(200, {}, false);
-  add_control({});
+  add(1, {}, false);
   EXPECT_EQ(triggers_text(proposed().triggers()), "");
   add(1, {kPause}, true);
   EXPECT_EQ(triggers_text(proposed().triggers()), "pause");
@@ -94,14 +89,14 @@ TEST_F(CauseTest, NoEntryListsTheFingerprintOfAnotherFailure) {
 TEST_F(CauseTest, IsNotDrawnFromOneRareFailure) {
   add(1, {kPause, kKill}, true);
   add(6, {kPause, kKill}, false);
-  add_control({kPause});
+  add(1, {kPause}, false);
   EXPECT_EQ(proven(), "");
 }
 
 TEST_F(CauseTest, IsNoFaultThatCameAfterTheFailure) {
   add(4, {kKill}, true);
   add(12, {kPause}, false);
-  add_control({});
+  add(1, {}, false);
   runs_[1].faults[0].first = seconds(3);
   EXPECT_EQ(proven(), "");
 }
@@ -110,14 +105,14 @@ TEST_F(CauseTest, APowerLossIsAlsoAKill) {
   add(2, {kKill}, true);
   add(2, {kPowerLoss}, true);
   add(12, {kRestart}, false);
-  add_control({});
+  add(1, {}, false);
   EXPECT_EQ(proven(), "kill");
 }
 
 TEST_F(CauseTest, ItsEntryExcusesTheSymptomOnlyAfterTheTrigger) {
   add(3, {leaving(FileHarm::kZeros)}, true);
   add(12, {leaving(FileHarm::kTorn)}, false);
-  add_control({kPowerLoss});
+  add(1, {kPowerLoss}, false);
   EXPECT_EQ(proven(), "power-loss that leaves zeros in wal/*");
   KnownFailures known = proposed();
   EXPECT_TRUE(is_known(runs_[0].findings[0], runs_[0], known));

@@ -48,30 +48,31 @@ struct CertificateCell {
   std::vector<std::string> programs;        // that its nodes ran, each as its name and hash
   int64_t nodes = 0;                        // 0: not recorded
   int64_t elapsed_ms = 0;                   // from the start of the suite to the end of this run
-  int64_t took_ms = 0, cpu_ms = 0;          // of its processes; 0 for a workload beside another
+  int64_t took_ms = 0, cpu_ms = 0;          // of its processes
   bool rechecked = false;                   // with a larger budget
   std::vector<CertificateCell> earlier_attempts;  // of the same test case, oldest first
   RequirementResults requirements;
   std::map<PlantedKind, bool> planted = {};  // in copies of its history: whether each was detected
   std::string lost_host;                     // as in RunInfo
-  bool is_replaced = false;                  // a pack, by its test cases; not stored
 
   Status status() const { return evidence.outcome(); }
   RunEvidence full_evidence() const;
   std::vector<const CertificateCell*> attempts() const;  // the earlier ones, then this one
+  std::vector<RunEvidence> evidence_of_attempts() const;  // likewise; only the last can count
 };
 
 // Sums the coverage of all attempts against the target.
 std::map<std::string, int64_t> total_coverage(const std::vector<CertificateCell>& cells);
 CoveredSpaces total_spaces(const std::vector<CertificateCell>& cells);
 
-// A test case of the first round, as the suite planned it.
+// A test case of the profile, as the suite planned it.
 struct PlannedCase {
   std::string id, target;
   std::optional<Guarantee> control_for;
   bool beyond_claims = false;
   std::map<std::string, std::string> settings;  // its values of the certificate's settings
-  std::vector<std::string> members;             // of a pack, those with this workload
+  std::vector<std::string> members;             // of a pack, which only earlier releases had
+  bool required = false;
 };
 
 // Why a suite ended before its profile did, in rising order of severity. The profile's own target
@@ -149,6 +150,15 @@ struct RunCounts {
   int64_t runs = 0, invalid = 0, operations = 0;
 };
 RunCounts count_runs(const Certificate& certificate);
+
+struct SearchCounts {
+  Nanos checklist_time;  // from the suite's start to the end of the checklist; zero if it has none
+  int64_t written = 0, drawn = 0;
+  int64_t dropped = 0;  // those of them without a verdict
+};
+SearchCounts count_search(const Certificate& certificate);
+// From the suite's start to the end of the first run that showed it.
+Nanos first_seen(const Certificate& certificate, const Failure& failure);
 
 // The stored run that a user should look at first; nullptr if there is none.
 const CertificateCell* first_problem(const Certificate& certificate);

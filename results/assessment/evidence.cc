@@ -125,12 +125,29 @@ bool RunEvidence::is_due_to_tracer(const RunFinding& finding) const {
   });
 }
 
+SetAside why_set_aside(const RunEvidence& run) {
+  const RunPurpose& purpose = run.purpose;
+  if (purpose.tracer_crashes) return SetAside::kTraced;
+  if (purpose.control_run) return SetAside::kDiagnosis;
+  // No other run can stand in for a history that may hide a violation.
+  if (run.is_safety_undecided && !purpose.repeats_failure) return SetAside::kNo;
+  if (purpose.is_search()) return SetAside::kSearch;
+  if (purpose.repeats_failure && run.completion != Status::kFailed) return SetAside::kRepeat;
+  if (purpose.source == RunSource::kMakeUp && run.completion != Status::kValid)
+    return SetAside::kMissedGoals;
+  return SetAside::kNo;
+}
+
 RunEvidence evidence_of(const Verdict& run) {
   RunEvidence evidence{.power_losses = power_losses(run),
                        .incidents = incidents_in(run),
                        .findings = findings_of(run),
                        .unchecked = unchecked_in(run)};
   take_completion(run, evidence);
+  evidence.is_safety_undecided =
+      evidence.completion == Status::kUnknown &&
+      (run.safety == Safety::kUnknown ||
+       std::ranges::count(run.children, Safety::kUnknown, &Verdict::safety) > 0);
   take_excuses(run, evidence);
   bool vacuous = run.safety == Safety::kVacuous;
   for (const Verdict& checker : run.children) {

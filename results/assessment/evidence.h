@@ -21,13 +21,32 @@
 namespace assay {
 
 // What a control run changes about the failing test case that it repeats. Only the certificates of
-// earlier releases have kNoFaults and kLowRate.
+// earlier releases have kNoFaults, kLowRate and kWithout.
 enum class Control : uint8_t { kNoFaults, kAgain, kExt4, kUntraced, kLowRate, kWithout };
 inline constexpr const char* kControlNames[] = {"no-faults", "again",    "ext4",
                                                 "untraced",  "low-rate", "without"};
 
-// Of a failed test case that runs again, to reach its goals without the failure's trigger.
-inline constexpr const char* kSecondChanceSuffix = ".steered";
+// Why a suite has made a run.
+enum class RunSource : uint8_t {
+  kChecklist,  // the suite owes it
+  kSoak,       // likewise, but it runs beside all others
+  kMakeUp,     // for goals that those runs left open
+  kWritten,    // the search, with a test case of the profile
+  kDrawn,      // the search, with a run that nobody wrote
+};
+inline constexpr const char* kRunSourceNames[] = {"checklist", "soak", "make-up", "written",
+                                                  "drawn"};
+
+// Why only the violations of a run count.
+enum class SetAside : uint8_t {
+  kNo,
+  kRetried,      // a later attempt has replaced it
+  kRepeat,       // it looked for a failure that was seen before
+  kDiagnosis,    // it was to explain a failure
+  kTraced,       // tracing breaks the store
+  kSearch,       // no goal depends on it
+  kMissedGoals,  // it did not make up for them, so they are still open
+};
 
 struct ControlRun {
   Control control = Control::kAgain;
@@ -36,6 +55,10 @@ struct ControlRun {
 
 // What a test case was meant to do. It tells a vacuous guarantee from one that was not tested.
 struct RunPurpose {
+  RunSource source = RunSource::kChecklist;
+  std::string origin;           // the profile's test case, if the run has another name
+  std::set<std::string> goals;  // that a make-up is for
+  bool is_traced = false;
   std::set<std::string> checks;
   std::set<FaultEffect> faults;
   // Its power losses are harsher than the store claims to survive, so what they cause is a warning.
@@ -45,17 +68,15 @@ struct RunPurpose {
   // Of a run from before the suite found that tracing breaks the store, and began again: the
   // fingerprints of the crashes that showed only in traced runs.
   std::optional<std::set<std::string>> tracer_crashes;
-  // Of a pack: the names of the test cases whose goals its cluster has.
+  // In the certificates of earlier releases, the test cases that shared its cluster.
   std::set<std::string> packed = {};  // NOLINT(readability-redundant-member-init): explicit
-  // The ids of those with this workload; see ledger.h.
-  std::set<std::string> stands_for = {};  // NOLINT(readability-redundant-member-init): explicit
   // The triggers that it leaves out, and what it therefore does not test.
   Triggers avoided = {};  // NOLINT(readability-redundant-member-init): explicit
   ItemSet left_out = {};  // NOLINT(readability-redundant-member-init): explicit
   // The operations and presets that it could do without.
   ItemSet optional = {};  // NOLINT(readability-redundant-member-init): explicit
 
-  // A rerun without a trigger also tests the store. The other control runs only explain.
+  bool is_search() const { return source == RunSource::kWritten || source == RunSource::kDrawn; }
   bool is_diagnostic() const { return control_run && control_run->control != Control::kWithout; }
 };
 
@@ -72,6 +93,7 @@ struct RunEvidence {
   std::vector<RunFinding> findings;
   std::vector<Excuse> excuses;
   std::vector<Unchecked> unchecked;
+  bool is_safety_undecided = false;
   RunPurpose purpose;
 
   std::string name;  // of the test case, or else the run's folder
@@ -80,13 +102,13 @@ struct RunEvidence {
   std::optional<Guarantee> control_for;  // of a negative control: what it must violate
   std::string token_kind;                // where the store has several
   std::string pair;                      // equal for runs that differ only in their token kind
-  bool superseded = false;               // by a later attempt: only its findings count
+  SetAside set_aside = SetAside::kNo;
   std::string workload;
   std::set<PlantedKind> undetected;  // in some history of its workload
-  std::string pack;                  // equal for the workloads of one run of a pack, or empty
 
   Status outcome() const;
-  std::string cluster() const { return pack.empty() ? name + " " + run_folder : pack; }
+  bool counts() const { return set_aside == SetAside::kNo; }
+  std::string cluster() const { return name + " " + run_folder; }
   // Those of `exercised` that count: none, unless the run was decided.
   ItemSet tested_items() const;
   int64_t took_effect(FaultEffect effect) const;
@@ -101,16 +123,10 @@ struct RunEvidence {
   bool is_due_to_tracer(const RunFinding& finding) const;
 };
 
-// The workloads of a pack have shared their cluster and its faults, so they count as one run.
-class DistinctRuns {
- public:
-  bool is_new(const RunEvidence& run) { return run.pack.empty() || packs_.insert(run.pack).second; }
+// Whether the last attempt of a test case counts. The scheduler and the certificate both ask here.
+SetAside why_set_aside(const RunEvidence& run);
 
- private:
-  std::set<std::string> packs_;
-};
-
-// Fills in the members up to `unchecked`.
+// Fills in the members up to `is_safety_undecided`.
 RunEvidence evidence_of(const Verdict& run);
 
 // What one run says of one guarantee, whichever faults it had.

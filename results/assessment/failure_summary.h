@@ -14,7 +14,6 @@ struct FailedRun {
   std::string name;  // a test case or a run folder
   std::string run_folder;
   std::string witness;
-  std::string cluster;  // equal for the workloads of one run of a pack; only in a Failure
 };
 
 enum class FailureStatus { kNew, kExpired, kKnown, kNoLongerSeen };

@@ -59,10 +59,12 @@ bool explains(const Group& group, const Symptom& symptom, const Occurrences& see
 }
 
 Failure failure_of(const Group& group, std::span<const RunEvidence> runs) {
-  // The simplest account: no fault, no other violation that explains it, and a wrong value.
+  // The simplest account: no fault, no other violation that explains it, a wrong value, and
+  // few kinds of fault.
   const Occurrence example = std::ranges::min(group.begin()->second, {}, [](const Occurrence& one) {
     return std::tuple(!one.is_before_faults(), one.run->purpose.is_diagnostic(),
-                      one.finding->consequence, !kind_of_finding(*one.finding).is_of_content);
+                      one.finding->consequence, !kind_of_finding(*one.finding).is_of_content,
+                      faults_before(*one.finding, *one.run).size());
   });
   Failure failure{.example = *example.finding, .needs_no_fault = example.is_before_faults()};
   std::set<std::string> clusters;
@@ -71,8 +73,7 @@ Failure failure_of(const Group& group, std::span<const RunEvidence> runs) {
     seen.push_back(one);
     if ((failure.runs.empty() || !one.run->purpose.is_diagnostic()) &&
         clusters.insert(one.run->cluster()).second)
-      failure.runs.push_back(
-          {one.run->name, one.run->run_folder, one.finding->witness, one.run->cluster()});
+      failure.runs.push_back({one.run->name, one.run->run_folder, one.finding->witness});
     const bool is_borrowed = one.finding->consequence && !failure.fingerprints.empty();
     if (!is_borrowed && std::ranges::count(failure.fingerprints, one.finding->fingerprint) == 0)
       failure.fingerprints.push_back(one.finding->fingerprint);

@@ -69,12 +69,13 @@ std::string miss_text(const RunEvidence& run, PlantedKind kind) {
 }
 
 bool speaks_for_store(const RunEvidence& run) {
-  return !run.control_for && !run.purpose.beyond_claims && !run.purpose.tracer_crashes;
+  return !run.control_for && !run.purpose.beyond_claims && !run.purpose.tracer_crashes &&
+         !run.purpose.is_search();
 }
 
 // A later attempt makes up for what could not be observed, but does not explain a failure.
 bool stands(const Unchecked& facts, const RunEvidence& run) {
-  return !run.superseded || facts.kind == FactKind::kAction || facts.kind == FactKind::kCopy;
+  return run.counts() || facts.kind == FactKind::kAction || facts.kind == FactKind::kCopy;
 }
 
 }  // namespace

@@ -68,18 +68,15 @@ class GuaranteeAssessor {
     result_.run_folder = run.run_folder;
   }
 
-  void count(const RunEvidence& run, bool has_new_faults = true) {
+  void count(const RunEvidence& run) {
     if (const std::string why = blind_spot(run, obligation_.guarantee); why.empty()) {
-      if (sighted_.is_new(run)) {
-        ++result_.runs;
-        for (RequiredFaultResult& required : result_.faults)
-          required.runs += run.took_effect(required.fault) > 0;
-      }
+      ++result_.runs;
+      for (RequiredFaultResult& required : result_.faults)
+        required.runs += run.took_effect(required.fault) > 0;
       result_.operations += run.operations;
     } else if (blind_spot_.empty()) {
       blind_spot_ = why;
     }
-    if (!has_new_faults) return;
     for (const FaultTally& fault : run.faults) {
       result_.faults_took_effect += fault.took_effect;
       result_.faults_healed += fault.healed;
@@ -104,7 +101,7 @@ class GuaranteeAssessor {
 
   void take_run(const RunEvidence& run, bool has_others) {
     // Another kind of token can violate a guarantee, but is no evidence for the usual kind.
-    const bool is_evidence = !run.superseded && (run.token_kind.empty() || token_kind_of(run) == 0);
+    const bool is_evidence = run.counts() && (run.token_kind.empty() || token_kind_of(run) == 0);
     if (is_evidence && is_meant_for(run, obligation_.guarantee)) {
       planned_ = true;
       planned_faults_.insert(run.purpose.faults.begin(), run.purpose.faults.end());
@@ -116,10 +113,8 @@ class GuaranteeAssessor {
     if (obligation_.guarantee == Guarantee::kWorkload && !obligation_.checks.contains(said.check))
       return;
     take_status(run, said);
-    const bool has_new_faults = taken_.is_new(run);
-    count(run, has_new_faults);
+    count(run);
     exercised_ = true;
-    if (!has_new_faults) return;
     for (RequiredFaultResult& required : result_.faults)
       required.took_effect += run.took_effect(required.fault);
   }
@@ -128,7 +123,7 @@ class GuaranteeAssessor {
     std::map<std::string, Pair> pairs;
     for (const RunEvidence& run : runs) {
       const size_t kind = token_kind_of(run);
-      if (run.control_for || run.superseded || kind == obligations_.token_kinds.size()) continue;
+      if (run.control_for || !run.counts() || kind == obligations_.token_kinds.size()) continue;
       pairs.try_emplace(run.pair, obligations_.token_kinds.size()).first->second[kind] = &run;
     }
     GuaranteeSet compared, planned;
@@ -197,7 +192,7 @@ class GuaranteeAssessor {
   bool require_controls(std::span<const RunEvidence> runs, Guarantee guarantee) {
     bool any = false;
     for (const RunEvidence& run : runs) {
-      if (run.control_for != guarantee || run.superseded) continue;
+      if (run.control_for != guarantee || !run.counts()) continue;
       any = true;
       if (run.is_detected()) continue;
       const bool ran = run.outcome() != Status::kNotRun && run.outcome() != Status::kFailed;
@@ -210,9 +205,10 @@ class GuaranteeAssessor {
   void require_faults() {
     std::vector<std::string> without_effect, off_target, left_out;
     bool accepted = result_.status == Status::kValid;
-    for (const RequiredFaultResult& required : result_.faults) {
+    for (RequiredFaultResult& required : result_.faults) {
       const std::string name(required_fault_name(required.fault));
-      if (required.took_effect > 0 && spared_[required.fault].empty()) continue;
+      required.is_met = required.took_effect > 0 && spared_[required.fault].empty();
+      if (required.is_met) continue;
       if (required.untestable) {
         const bool is_avoided = untestable_.reasons.at(required.fault) == kAvoidsFailure;
         left_out.push_back(
@@ -279,7 +275,6 @@ class GuaranteeAssessor {
   const Obligations& obligations_;
   const UntestableFaults& untestable_;
   GuaranteeResult result_;
-  DistinctRuns taken_, sighted_;
   std::string blind_spot_;
   bool exercised_ = false, planned_ = false;
   std::set<FaultEffect> planned_faults_;

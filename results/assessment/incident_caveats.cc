@@ -23,7 +23,7 @@ std::string worst_error_rate(std::span<const RunEvidence> runs) {
   std::string text;
   for (const RunEvidence& run : runs) {
     const double rate = high_error_rate(run.incidents);
-    if (rate <= worst || run.control_for || run.superseded || run.purpose.beyond_claims) continue;
+    if (rate <= worst || run.control_for || !run.counts() || run.purpose.beyond_claims) continue;
     worst = rate;
     text = fmt::format("{:.0f}% of the requests failed after the last heal in the test case {}",
                        100 * rate, run.name);

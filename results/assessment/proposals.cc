@@ -69,11 +69,12 @@ std::vector<std::string> faults_needed(const Occurrences& seen) {
 
 std::string first_test_case(const Occurrences& seen) {
   const auto first = std::ranges::find_if(seen, [](const Occurrence& one) {
-    return !one.run->purpose.control_run && !one.run->purpose.repeats_failure;
+    const RunPurpose& purpose = one.run->purpose;
+    return purpose.source != RunSource::kDrawn && !purpose.control_run && !purpose.repeats_failure;
   });
   if (first == seen.end()) return "";
-  const std::string& id = first->run->name;
-  return id.substr(0, std::min(id.find(".round"), id.find(kSecondChanceSuffix)));
+  const std::string& origin = first->run->purpose.origin;
+  return origin.empty() ? first->run->name : origin;
 }
 
 // A consequence goes with its cause, whichever failure the report shows it under.
@@ -95,9 +96,7 @@ std::optional<KnownFailure> entry_of(const Failure& failure, const Occurrences& 
   add_secondary(consequences, entry);
   seen.insert(seen.end(), consequences.begin(), consequences.end());
   entry.max_keys = most_keys(seen);
-  // Any run may have been the one that a rare bug struck.
-  if (failure.cause.proven && failure.cause.failed > 1)
-    entry.triggers = failure.cause.proven->triggers;
+  if (failure.cause.proven) entry.triggers = failure.cause.proven->triggers;
   if (entry.triggers.empty()) {
     entry.faults = faults_needed(seen);
   } else {

@@ -20,15 +20,8 @@ bool is_among(const std::vector<std::string>& symptoms, const std::string& name)
 // The field of the entry that rules the finding out; nullptr if there is none.
 const char* exceeded_limit(const KnownFailure& entry, const RunFinding& finding,
                            const RunEvidence& run) {
-  const auto is_named = [&](const std::string& test_case) {
-    return std::ranges::any_of(
-        entry.cases, [&](const std::string& name) { return names_test_case(name, test_case); });
-  };
-  // Nothing tells which case of a pack has caused a finding.
-  const auto& packed = run.purpose.packed;
-  if (!entry.cases.empty() && !is_named(run.name) &&
-      (packed.empty() || !std::ranges::all_of(packed, is_named)))
-    return "cases";
+  const auto is_its_case = [&](const std::string& name) { return names_test_case(name, run.name); };
+  if (!entry.cases.empty() && std::ranges::none_of(entry.cases, is_its_case)) return "cases";
   if (!entry.faults.empty() &&
       std::ranges::find_first_of(entry.faults, faults_before(finding, run)) == entry.faults.end())
     return "faults";

@@ -51,7 +51,7 @@ std::string row_note(const GuaranteeResult& row) {
 std::string required_faults_text(const GuaranteeResult& row) {
   std::vector<std::string> parts;
   parts.reserve(row.faults.size());
-  for (const auto& [fault, took_effect, untestable, runs] : row.faults)
+  for (const auto& [fault, took_effect, untestable, runs, is_met] : row.faults)
     parts.push_back(fmt::format("{} {}", required_fault_name(fault),
                                 untestable && took_effect == 0 ? "skipped" : grouped(took_effect)));
   return fmt::to_string(fmt::join(parts, ", "));
@@ -71,7 +71,7 @@ std::vector<AttemptRow> attempt_rows(std::span<const CertificateCell> cells) {
 }
 
 bool attempt_passed(const CertificateCell& cell) {
-  if (const RunEvidence run = cell.full_evidence(); run.superseded)
+  if (const RunEvidence run = cell.full_evidence(); !run.counts())
     return without_excused(run, {}).findings.empty();
   return cell.control_for ? cell.full_evidence().is_detected() : cell.status() == Status::kValid;
 }
@@ -89,6 +89,9 @@ std::string attempt_verdict(const CertificateCell& cell) {
   if (cell.evidence.purpose.repeats_failure &&
       (cell.status() == Status::kValid || cell.status() == Status::kVacuous))
     return "not seen again";
+  if (cell.evidence.purpose.is_search() && cell.status() != Status::kValid &&
+      !is_violation(cell.status()) && attempt_passed(cell))
+    return fmt::format("dropped ({})", to_string(cell.status()));
   if (is_violation(cell.status()) && without_excused(cell.full_evidence(), {}).findings.empty())
     return fmt::format("WARNING ({})", to_string(cell.status()));
   return status_word(cell.status());
@@ -100,6 +103,8 @@ std::string attempt_note(const CertificateCell& cell) {
     note = fmt::format("Negative control for {}. ", guarantee_label(*cell.control_for));
   if (const auto& packed = cell.evidence.purpose.packed; !packed.empty())
     note = fmt::format("For {}. ", fmt::join(packed, ", "));
+  if (const auto& goals = cell.evidence.purpose.goals; !goals.empty())
+    note = fmt::format("For {}. ", fmt::join(goals, ", "));
   if (cell.rechecked) note += "Rechecked with a larger budget. ";
   if (cell.status() != Status::kValid) note += cell.witness.empty() ? cell.reason : cell.witness;
   return note;
@@ -238,9 +243,9 @@ std::vector<std::string> scope_lines(const Certificate& certificate) {
     lines.push_back(fmt::format("{} lost a host: {}", counted(std::ssize(losses), "run", "runs"),
                                 fmt::join(losses, ", ")));
   if (const CertificateBudget& budget = certificate.budget; !budget.left_out.empty())
-    lines.push_back(fmt::format("left out to fit into {} (--max-time allows more): {}",
-                                format_duration(budget.time),
-                                fmt::join(cases_left_out(certificate), ", ")));
+    lines.push_back(
+        fmt::format("left out to fit into {} (--resume with a longer --time-limit runs more): {}",
+                    format_duration(budget.time), fmt::join(cases_left_out(certificate), ", ")));
   std::ranges::move(failed_action_lines(certificate), std::back_inserter(lines));
   return lines;
 }

@@ -105,13 +105,11 @@ CertificateRow guarantee_row(const Certificate& certificate, const GuaranteeResu
 }
 
 Line grid_cell(const CertificateRow& row, const FaultColumn* column) {
-  DistinctRuns met, failed;
   int64_t all = 0, failures = 0;
   for (const auto& [cell, has_failed] : row.runs) {
     if (column != nullptr && faults_in(*cell, *column) == 0) continue;
-    const RunEvidence run = cell->full_evidence();
-    all += met.is_new(run);
-    failures += has_failed && failed.is_new(run);
+    ++all;
+    failures += has_failed;
   }
   if (failures > 0)
     return Span{.text = fmt::format("{} of {} failed", failures, all), .style = "met broken"};
@@ -217,11 +215,9 @@ std::string fault_counts_text(const Certificate& certificate) {
   constexpr size_t kNamed = 4;
   const std::vector<FaultColumn>& columns = fault_columns();
   std::vector<int64_t> counts(kNamed + 1);
-  DistinctRuns distinct;
   for (const CertificateCell* cell : runs_of_store(certificate))
-    if (distinct.is_new(cell->full_evidence()))
-      for (size_t i = 0; i < columns.size(); ++i)
-        counts[std::min(i, kNamed)] += faults_in(*cell, columns[i]);
+    for (size_t i = 0; i < columns.size(); ++i)
+      counts[std::min(i, kNamed)] += faults_in(*cell, columns[i]);
   std::vector<std::string> parts;
   for (size_t i = 0; i <= kNamed; ++i)
     if (counts[i] > 0)

@@ -45,7 +45,7 @@ std::string lead_sentence(const Certificate& certificate) {
   if (is_violation(certificate.verdict()) && !assessment.new_failures.empty()) {
     std::set<std::string> failed;
     for (const Failure& failure : assessment.new_failures)
-      for (const FailedRun& run : failure.runs) failed.insert(run.cluster);
+      for (const FailedRun& run : failure.runs) failed.insert(run.name + " " + run.run_folder);
     const auto broken = std::ranges::count_if(rows, is_violation, &GuaranteeResult::status);
     std::vector shares{fmt::format("{} held", held)};
     if (broken > 0) shares.push_back(fmt::format("{} failed", broken));
@@ -69,6 +69,19 @@ std::string lead_sentence(const Certificate& certificate) {
                    work, held, claimed);
 }
 
+std::string whole_seconds(Nanos time) { return format_duration(seconds(time / seconds(1) + 1)); }
+
+std::string search_text(const Certificate& certificate) {
+  const SearchCounts counts = count_search(certificate);
+  if (counts.written + counts.drawn == 0) return "";
+  std::string text = fmt::format("{} written and {}", counts.written,
+                                 counted(counts.drawn, "drawn run", "drawn runs"));
+  if (counts.dropped > 0) text += fmt::format(", {} of them without a verdict", counts.dropped);
+  if (counts.checklist_time > Nanos{})
+    text += "; the checklist was done after " + whole_seconds(counts.checklist_time);
+  return text;
+}
+
 // `max` limits each list.
 Rows failure_facts(const Certificate& certificate, const Failure& failure, size_t max) {
   std::vector<std::string> broken, others;
@@ -82,6 +95,8 @@ Rows failure_facts(const Certificate& certificate, const Failure& failure, size_
   for (size_t i = 0; i < std::min(failure.runs.size(), max); ++i)
     runs += Line(i == 0 ? "" : ", ") + run_link(failure.runs[i].name, failure.runs[i].run_folder);
   if (failure.runs.size() > max) runs += fmt::format(" and {} more", failure.runs.size() - max);
+  if (const Nanos first = first_seen(certificate, failure); first > Nanos{})
+    runs += "; first after " + whole_seconds(first);
   const int64_t keys = failure.example.keys;
   // A consequence leads with its own, because its cause may be known.
   std::vector<std::string> names = failure.fingerprints;
@@ -200,12 +215,12 @@ Rows notices(const Certificate& certificate, size_t max) {
 
 Rows extent_of_testing(const Certificate& certificate, size_t max) {
   Rows rows{{Line("Faults"), Line(fault_counts_text(certificate))},
+            {Line("Search"), Line(search_text(certificate))},
             {Line("Self-check"), Line(self_check_text(certificate))}};
   std::vector<std::string> gaps;
   if (const auto [ran, all] = cases_run_and_planned(certificate); ran < all)
-    gaps.push_back(
-        fmt::format("{} of {} test cases{}", all - ran, all,
-                    certificate.budget.left_out.empty() ? "" : " (--max-time allows more)"));
+    gaps.push_back(fmt::format("{} of {} test cases{}", all - ran, all,
+                               certificate.budget.left_out.empty() ? "" : " (left out for time)"));
   std::ranges::move(declared_gap_lines(certificate.assessment.actual.inventory),
                     std::back_inserter(gaps));
   std::vector<std::string> spaces;

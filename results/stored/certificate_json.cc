@@ -2,7 +2,6 @@
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
-#include "results/assessment/ledger.h"
 #include "results/files/json_lists.h"
 #include "results/stored/stored_forms.h"
 
@@ -65,6 +64,7 @@ void planned_fields(JsonFields& f, PlannedCase& x) {
   f(kIfSet, "beyond_claims", x.beyond_claims);
   f(kIfSet, "settings", x.settings);
   f(kIfSet, "for", x.members);
+  f(kIfSet, "required", x.required);
 }
 
 void budget_fields(JsonFields& f, CertificateBudget& x) {
@@ -99,10 +99,21 @@ void package_fields(JsonFields& f, FunctionCount& x) {
   f(kAlways, "reached", x.reached, "", RangeForm{0, INT64_MAX});
 }
 
-void failure_fields(JsonFields& f, Failure& x) {
+void search_fields(JsonFields& f, SearchCounts& x) {
+  f(kRequired, "checklist_ms", x.checklist_time, "when the checklist was done; 0: it was not",
+    kTimeInMs);
+  f(kRequired, "written", x.written);
+  f(kRequired, "drawn", x.drawn);
+  f(kRequired, "dropped", x.dropped, "those of them without a verdict");
+}
+
+void failure_fields(JsonFields& f, Failure& x, const Certificate& whole) {
   f.derived(kRequired, "title", [&] { return x.symptoms.front().title(); });
   f(kRequired, "fingerprints", x.fingerprints);
   f.derived(kRequired, "run_folder", [&] { return x.runs.front().run_folder; });
+  f.derived(
+      kAlways, "first_seen_ms", [&] { return to_ms(first_seen(whole, x)); },
+      "from the suite's start to the end of the first run that showed it");
 }
 
 void excuse_fields(JsonFields& f, RunExcuse& x) {
@@ -214,7 +225,10 @@ void certificate_fields(JsonFields& f, Certificate& x) {
   f.derived(
       kIfSet, "new_failures", [&] { return assessment.new_failures; },
       "as the report groups them; the first fingerprint shows in run_folder",
-      ListForm{RecordForm{failure_fields}});
+      ListForm{RecordForm{[&](JsonFields& of, Failure& one) { failure_fields(of, one, x); }}});
+  f.derived(
+      kAlways, "search", [&] { return count_search(x); }, "the runs that followed the checklist",
+      RecordForm{search_fields});
   f.derived(
       kAlways, "excuses", [&] { return assessment.excuses; },
       "all observations that were set aside, with their causes",
@@ -223,7 +237,7 @@ void certificate_fields(JsonFields& f, Certificate& x) {
       kAlways, "warnings", [&] { return warnings_of(x); },
       "failures under faults beyond the store's claims", ListForm{RecordForm{warning_fields}});
   if (f.wants(x.planned.has_value()))
-    f(kAlways, "planned", x.planned, "the test cases of the first round",
+    f(kAlways, "planned", x.planned, "the profile's test cases",
       OptionalForm{ListForm{RecordForm{planned_fields}}});
   if (f.wants(x.budget.time > Nanos{}))
     f(kAlways, "budget", x.budget, "", RecordForm{budget_fields});
@@ -275,12 +289,6 @@ Result<Certificate> certificate_from_value(const Value& value, const std::string
         Inventory::from_lists(texts_in(value["exclusions"]), texts_in(value["unmapped_roles"]));
   certificate.inventory = actual.inventory;
   certificate.assessment.apart_from_known = actual;
-  // Up to rules 7, only the plan said which test cases a pack stands for.
-  for (const PlannedCase& planned : certificate.planned.value_or(std::vector<PlannedCase>()))
-    for (CertificateCell& cell : certificate.cells)
-      if (cell.id == planned.id && certificate.is_older())
-        cell.evidence.purpose.stands_for.insert(planned.members.begin(), planned.members.end());
-  mark_replaced_packs(certificate);
   return certificate;
 }
 

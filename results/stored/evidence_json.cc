@@ -97,6 +97,12 @@ static void fields(JsonFields& f, Incidents& x) {
 
 static void fields(JsonFields& f, RunPurpose& x) {
   using enum FieldPresence;
+  if (f.wants(x.source != RunSource::kChecklist))
+    f(kAlways, "source", x.source, "why the suite made the run",
+      named_form<RunSource>(kRunSourceNames));
+  f(kIfSet, "origin", x.origin, "the profile's test case, if the run has another name");
+  f(kIfSet, "goals", x.goals, "that a make-up is for");
+  f(kIfSet, "traced", x.is_traced);
   f(kSparse, "planned_checks", x.checks);
   f(kSparse, "planned_faults", x.faults, "", ListForm{fault_effect_form()});
   f(kSparse, "beyond_claims", x.beyond_claims);
@@ -114,8 +120,7 @@ static void fields(JsonFields& f, RunPurpose& x) {
   f(kSparse, "avoided", x.avoided, "the triggers of failures that it left out");
   f(kSparse, "left_out", x.left_out, "what it did not test for that reason");
   f(kSparse, "optional", x.optional, "the operations and presets that it could do without");
-  f(kSparse, "packed", x.packed, "the test cases of a pack");
-  f(kSparse, "stands_for", x.stands_for, "those with this workload");
+  f(kSparse, "packed", x.packed, "in earlier releases, the test cases of a pack");
   f.through(
       kIfSet, "broken_by_tracer", [&] { return x.tracer_crashes.has_value(); },
       [&](bool is_broken) {
@@ -137,6 +142,7 @@ void fields(JsonFields& f, RunEvidence& x) {
   f(kSparse, "findings", x.findings);
   f(kSparse, "excuses", x.excuses);
   f(kSparse, "unchecked", x.unchecked);
+  f(kIfSet, "safety_undecided", x.is_safety_undecided);
   fields(f, x.purpose);
 }
 

@@ -1,4 +1,4 @@
-// Workloads that run together, and suites that are packed.
+// Workloads that run together.
 #include <gmock/gmock.h>
 
 #include <filesystem>
@@ -76,11 +76,10 @@ TEST_F(BesideTest, WhatCannotShareARunIsRefused) {
   }
 }
 
-TEST_F(BesideTest, APackedSuiteIsSlicedResumedMergedAndVerified) {
+TEST_F(BesideTest, ASuiteWithASearchIsSlicedResumedMergedAndVerified) {
   std::string profile = kSmallProfile;
-  profile.insert(profile.find(R"("name": "txn")"), R"("required": true, )");
-  profile.insert(profile.find(R"("name": "churn")"), R"("required": true, )");
-  write("p.json", profile.replace(0, 1, R"({"pack": true,)"));
+  profile.insert(profile.find(R"("name": "churn")"), R"("beside": "list-append", )");
+  write("p.json", profile.replace(0, 1, R"({"rounds": 2, "cover": {"time_limit": "3s"},)"));
   const std::string certify = "certify --backend sim --profile ./p.json --seed 1 --json ";
   std::string folders;
   for (const std::string slice : {"1", "2"}) {
@@ -93,7 +92,7 @@ TEST_F(BesideTest, APackedSuiteIsSlicedResumedMergedAndVerified) {
   }
   const Ended merged = command("merge " + folders + "-o all");
   EXPECT_EQ(merged.code, 0) << merged.out << merged.err;
-  EXPECT_THAT(text_of_file(path("all/cells.jsonl")), HasSubstr(R"("pack.churn.list-append")"));
+  EXPECT_THAT(text_of_file(path("all/cells.jsonl")), HasSubstr(R"("source":"drawn")"));
   const Ended verified = command("verify --genuine all");
   EXPECT_EQ(verified.code, 0) << verified.out;
 }

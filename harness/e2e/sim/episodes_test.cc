@@ -181,7 +181,7 @@ TEST_F(SimulatedEpisodes, ACaseThatMayDrawAPairDisplacesNoRequiredCase) {
       "mine.json",
       R"({"extends": "quick", "cases": [{"name": "any", "nemesis": "restart,transfer,kill,partition,power-loss", "episodes": "all"}]})");
   const auto plan = parse_json(
-      command("certify --backend sim --plan --json --no-pack --profile ./mine.json").out, "plan");
+      command("certify --backend sim --plan --json --profile ./mine.json").out, "plan");
   ASSERT_TRUE(plan.ok());
   std::vector<std::string> required;
   for (const Value& one : (*plan)["cases"].as_array())
@@ -259,7 +259,7 @@ TEST_F(SimulatedEpisodes, AFailureNamesItsEpisodeAndShrinksToAFewSteps) {
 }
 
 TEST_F(SimulatedEpisodes, ReleasePairsEveryFaultButThoseThatTheUserRemoved) {
-  const std::string plan = "certify --target raft --backend sim --plan -v --no-pack --profile ";
+  const std::string plan = "certify --target raft --backend sim --plan -v --profile ";
   EXPECT_THAT(command(plan + "release").out,
               testing::AllOf(HasSubstr("generated scenarios transfer\n"),
                              HasSubstr("generated scenarios clock+all\n"),

@@ -131,10 +131,10 @@ TEST_F(Gate, RefusesAGapThatWasNotNamedAndIfStrictAnyOther) {
 
 TEST_F(Gate, ThePlanWarnsOfEachNameThatMatchesNothing) {
   write("p.json", R"({"extends": "base.json", "without": ["cover.restrat"], "cases": [
-    {"name": "chrun", "rate": 50}, {"name": "old", "workload": "set", "regression_of": "rafd"}]})");
+    {"name": "chrun", "rate": 50}]})");
   write("known.json", R"([{"fingerprint": "crahs: code 2", "reason": "x", "cases": ["wacth"]}])");
   const std::string plan = certify(0, "--plan --known-failures known.json");
-  for (const std::string meant : {"cover.restart", "churn", "raft", "crash", "watch"})
+  for (const std::string meant : {"cover.restart", "churn", "crash", "watch"})
     EXPECT_THAT(plan, testing::ContainsRegex("nearest\\s+is\\s+\"" + meant + "\""));
 }
 

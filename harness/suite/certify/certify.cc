@@ -16,9 +16,9 @@
 #include "harness/suite/certify/unrecorded_runs.h"
 #include "harness/suite/executing/slurm_executor.h"
 #include "harness/suite/planning/probe.h"
-#include "harness/suite/planning/tracer_trials.h"
+#include "harness/suite/choosing/tracer_trials.h"
 #include "harness/suite/recording/records.h"
-#include "harness/suite/rounds.h"
+#include "harness/suite/suite_loop.h"
 #include "results/files/files.h"
 #include "results/report/certificate_lines.h"
 #include "results/report/markup.h"
@@ -93,12 +93,6 @@ void update_state(const std::string& file, const std::string& folder, Certificat
   if (const auto written = update_night_state(file, add, console); !written) console.error("warning: " + written.error().message);
 }
 
-// Its failures need no explanation, and each of them is meant to show.
-bool is_flawed_design(const CertifyRequest& request) {
-  const TargetInfo* info = find_target(request.target);
-  return info != nullptr && !(info->expected.invalid.empty() && info->expected.blocked.empty());
-}
-
 std::vector<CertificateCell> with_attempts(std::vector<CertificateCell> records,
                                            const std::vector<CertificateCell>& attempts) {
   Ledger ledger(std::move(records));
@@ -106,31 +100,30 @@ std::vector<CertificateCell> with_attempts(std::vector<CertificateCell> records,
   return ledger.take_all();
 }
 
-Result<RoundsResult> run_with_or_without_tracing(CertifyRequest& request,
+Result<LoopResult> run_with_or_without_tracing(CertifyRequest& request,
                                                  const CertifyOptions& options,
                                                  const std::string& folder,
                                                  std::chrono::steady_clock::time_point began,
                                                  Console& console) {
-  RoundsOptions rounds{.folder = folder,
+  LoopOptions loop{.folder = folder,
                        .jobs = options.jobs,
-                       .known_failures = options.known_failures,
-                       .fail_fast = options.fail_fast,
+                       .policy = {.known = options.known_failures,
+                                  .fail_fast = options.fail_fast,
+                                  .explores = !is_flawed_design(request),
+                                  .explains = request.backend != BackendKind::kSim && !is_flawed_design(request),
+                                  .tries_untraced = true,
+                                  .diagnosis_time = options.control_time},
                        .storage = options.storage,
                        .max_time = options.max_time,
-                       .queued = options.slurm.has_value(),
-                       .earlier = read_night_state(options.state, console),
-                       .control_time = options.control_time,
-                       .explains = request.backend != BackendKind::kSim && !is_flawed_design(request),
-                       .steers = !is_flawed_design(request),
-                       .tries_untraced = true};
-  for (;; rounds.tries_untraced = false) {
+                       .earlier = read_night_state(options.state, console)};
+  for (;; loop.policy.tries_untraced = false) {
     const auto executor = options.slurm ? make_slurm_executor(folder, *options.slurm, console)
                                         : make_process_executor(folder);
     if (!executor) return executor.error();
     // Only now have the tasks of a killed driver ended, and their histories stopped growing.
     if (auto earlier = record_unrecorded(request, folder, console); !earlier) return earlier.error();
-    rounds.used = {std::chrono::nanoseconds(std::chrono::steady_clock::now() - began).count()};
-    auto result = run_rounds(request, rounds, **executor, console);
+    loop.used = {std::chrono::nanoseconds(std::chrono::steady_clock::now() - began).count()};
+    auto result = run_loop(request, loop, **executor, console);
     if (!result) return result;
     const auto late = record_unrecorded(request, folder, console);
     if (!late && !result->disk_filled) return late.error();
@@ -182,8 +175,6 @@ Value shared_by_shards(CertifyRequest request) {
 
 std::string merge_remedy(const CertifyRequest& first, const CertifyRequest& other) {
   if (first.seed != other.seed) return "; give every part the same --seed";
-  if (first.no_pack != other.no_pack) return "; give --no-pack to every part or to none";
-  if (first.unpacked != other.unpacked) return "; give every part the same --known-failures";
   for (const auto& [one, rest] : {std::pair(&first, &other), {&other, &first}})
     for (const auto& [fault, why] : one->unavailable_faults)
       if (!rest->unavailable_faults.contains(fault))
@@ -192,6 +183,11 @@ std::string merge_remedy(const CertifyRequest& first, const CertifyRequest& othe
 }
 
 }  // namespace
+
+bool is_flawed_design(const CertifyRequest& request) {
+  const TargetInfo* info = find_target(request.target);
+  return info != nullptr && !(info->expected.invalid.empty() && info->expected.blocked.empty());
+}
 
 ExitCode certify(const CertifyOptions& options, Console& console, Certificate* made) {
   const auto began = std::chrono::steady_clock::now();
@@ -204,8 +200,8 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
   auto result = run_with_or_without_tracing(request, options, folder->path, began, console);
   if (!result) return failed(result.error(), console);
 
-  add_missing_records(result->first_round, result->records, result->budget.left_out);
-  Certificate certificate = make_certificate(request, result->first_round, std::move(result->records), options.known_failures,
+  add_missing_records(result->suite, result->records, result->budget.left_out);
+  Certificate certificate = make_certificate(request, result->suite, std::move(result->records), options.known_failures,
                                              result->budget);
   certificate.assay_version = ASSAY_VERSION;
   certificate.started = utc_stamp(started);

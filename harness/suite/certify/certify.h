@@ -18,6 +18,9 @@ namespace assay {
 // continued, since something has changed. The certificate, where one was made, goes to `made`.
 ExitCode certify(const CertifyOptions& options, Console& console, Certificate* made = nullptr);
 
+// Its failures need no explanation, and each of them is meant to show.
+bool is_flawed_design(const CertifyRequest& request);
+
 // What the certificate would say if every test case went as planned.
 Conclusion best_conclusion(const CertifyRequest& request, const Suite& suite, const KnownFailures& known = {});
 

@@ -128,7 +128,7 @@ class GateCheck {
   }
 
   void check_length(const CertifyRequest& request) {
-    const Nanos least = gate_.time_limit.value_or(request.profile.time_budget.value_or(Nanos{}));
+    const Nanos least = gate_.time_limit.value_or(request.profile.time());
     if (request.time_limit < least)
       demand("--time-limit", "at least " + format_duration(least),
              format_duration(request.time_limit));
@@ -208,7 +208,7 @@ std::string gate_command(const std::string& folder, const CertifyRequest& reques
   add(request.nodes.has_value(), {"--nodes", std::to_string(request.nodes.value_or(0))});
   add(request.no_trace, {"--no-trace"});
   for (const std::string& name : request.allow_untested) add(true, {"--allow-untested", name});
-  add(request.time_limit < request.profile.time_budget.value_or(Nanos{}),
+  add(request.time_limit < request.profile.time(),
       {"--time-limit", fmt::format("{}ms", to_ms(request.time_limit))});
   add(certificate.budget.stop.value_or(SuiteStop{}).cause != StopCause::kNone, {"--allow-partial"});
   add(!known_failures.empty(), {"--known-failures", known_failures});

@@ -40,7 +40,7 @@ TEST(Suite, OfTheBundledStoreHasARunForEveryClauseAndACanaryForMost) {
   auto suite = make_suite(request, 0);
   ASSERT_TRUE(suite.ok()) << suite.error().message;
   std::set<std::string> canaries, workloads;
-  for (const SuiteCell& cell : suite->cells) {
+  for (const PlannedRun& cell : suite->cells) {
     if (cell.control_for) canaries.emplace(info_of(*cell.control_for).id);
     workloads.insert(cell.cell.spec.workload);
   }
@@ -62,10 +62,10 @@ TEST(Suite, PlaysWhatComparesTokensWithEachSoundKindUnderTheSameSpec) {
   ASSERT_TRUE(suite.ok()) << suite.error().message;
   EXPECT_THAT(suite->obligations.token_kinds, ::testing::ElementsAre("revision", "key-version"));
   std::set<std::string> twice;
-  for (const SuiteCell& cell : suite->cells) {
+  for (const PlannedRun& cell : suite->cells) {
     if (cell.token_kind != "key-version") continue;
     twice.insert(cell.cell.spec.workload);
-    const auto twin = std::find_if(suite->cells.begin(), suite->cells.end(), [&](const SuiteCell& other) {
+    const auto twin = std::find_if(suite->cells.begin(), suite->cells.end(), [&](const PlannedRun& other) {
       return other.cell.id + ".key-version" == cell.cell.id;
     });
     ASSERT_NE(twin, suite->cells.end()) << cell.cell.id;
@@ -102,7 +102,7 @@ TEST(Suite, ShardsAreDisjointAndTogetherTheWhole) {
   for (request.shard = 1; request.shard <= 3; ++request.shard) {
     auto part = make_suite(request, 0);
     ASSERT_TRUE(part.ok());
-    for (const SuiteCell& cell : part->cells) EXPECT_TRUE(ids.insert(cell.cell.id).second);
+    for (const PlannedRun& cell : part->cells) EXPECT_TRUE(ids.insert(cell.cell.id).second);
   }
   EXPECT_EQ(ids.size(), whole->cells.size());
 }
@@ -121,7 +121,7 @@ TEST(Suite, TheLargestSeedHasSuccessorsThatASpecCanHold) {
   request.seed = INT64_MAX;
   auto suite = make_suite(request, 0);
   ASSERT_TRUE(suite.ok()) << suite.error().message;
-  for (const SuiteCell& cell : suite->cells)
+  for (const PlannedRun& cell : suite->cells)
     EXPECT_LE(cell.cell.spec.seed.value_or(0), static_cast<uint64_t>(INT64_MAX)) << cell.cell.id;
 }
 

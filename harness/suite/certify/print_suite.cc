@@ -1,17 +1,19 @@
 // `assay certify --plan`.
 #include <algorithm>
+#include <climits>
 
 #include "checkers/base/formatting.h"
 #include "checkers/base/json_text.h"
+#include "checkers/base/option_role.h"
+#include "checkers/witness/words.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/planning/avoidance.h"
-#include "harness/suite/planning/priorities.h"
 #include "harness/suite/planning/probe.h"
 #include "harness/suite/planning/purpose.h"
 #include "harness/suite/planning/unmatched_names.h"
 #include "harness/suite/recording/records.h"
-#include "harness/suite/rounds.h"
+#include "harness/suite/suite_loop.h"
 #include "results/files/json_lists.h"
 #include "results/report/document.h"
 #include "results/report/inventory_lines.h"
@@ -37,8 +39,7 @@ std::string sequences_text(const TestSpec& spec, const Plan& plan) {
 
 Result<std::string> runs_text(const Suite& suite) {
   std::string text = "runs:\n";
-  for (const SuiteCell& cell : suite.cells) {
-    if (!cell.runs_beside.empty()) continue;
+  for (const PlannedRun& cell : suite.cells) {
     const auto plan = make_plan(cell.cell.spec);
     if (!plan) return plan.error();
     const CertificateCell run = blank_record(cell);
@@ -48,7 +49,6 @@ Result<std::string> runs_text(const Suite& suite) {
         run.control_for
             ? fmt::format(" ({} must violate {})", run.target, info_of(*run.control_for).id)
             : "");
-    if (cell.is_pack()) text += fmt::format("      for {}\n", fmt::join(cell.purpose.packed, ", "));
     if (const auto& beside = cell.cell.spec.beside; !beside.empty())
       text += fmt::format("      beside it {}, each at {} operations per second\n",
                           fmt::join(beside, ", "), cell.cell.spec.rate);
@@ -75,7 +75,7 @@ std::vector<std::string> weakened_lines(const Suite& suite, const Inventory& inv
   const auto limit = std::ranges::find(inventory.items, item::kLargestValue, &InventoryItem::id);
   if (limit == inventory.items.end() || limit->declared) return {};
   std::vector<std::string_view> names;
-  for (const SuiteCell& cell : suite.cells)
+  for (const PlannedRun& cell : suite.cells)
     if (cell.cell.spec.value_bytes > 0) names.push_back(cell.cell.id);
   if (names.empty()) return {};
   return {
@@ -112,26 +112,44 @@ std::string rough_duration(Nanos time) {
                           : fmt::format("{} min", (in_seconds + 30) / 60);
 }
 
-Nanos side_by_side(const Suite& suite, const std::set<size_t>& cases, const Jobs& jobs) {
-  Schedule schedule({.parallel = static_cast<double>(jobs.most)});
-  for (const size_t index : cases)
-    if (suite.cells[index].runs_beside.empty()) schedule.add({index, suite.cells[index].duration});
-  return schedule.time_left({});
+template <class Items, class Name>
+std::string distinct_names(const Items& items, Name name_of) {
+  std::set<std::string> names;
+  for (const auto& one : items) names.emplace(name_of(one));
+  return fmt::to_string(fmt::join(names, ", "));
+}
+
+std::vector<std::string> draw_lines(const TestPlan& plan) {
+  if (!plan.draws || plan.turns_max == 1) return {};
+  const DrawSpace& space = plan.suite.draw_space;
+  std::vector<std::string> lines;
+  const auto add = [&](const char* label, const std::string& names) {
+    if (!names.empty()) lines.push_back(fmt::format("{}: {}", label, names));
+  };
+  add("workloads", distinct_names(space.workloads, std::identity()));
+  add("faults and actions",
+      distinct_names(space.faults, [](const auto& one) { return one.spec.kind; }));
+  add("nodes", distinct_names(space.nodes, [](int nodes) { return std::to_string(nodes); }));
+  add("presets", distinct_names(space.presets, [](OptionRole one) { return info_of(one).name; }));
+  if (!plan.fitter.plan().target->is_described()) return lines;
+  std::vector<std::string_view> unmapped;
+  for (const OptionRoleInfo& preset : all_option_roles())
+    if (std::ranges::count(space.presets, preset.role) == 0) unmapped.push_back(preset.name);
+  add(R"("roles" in its options would add)", fmt::to_string(fmt::join(unmapped, ", ")));
+  if (space.value_bytes_max == 0) add("claims.value_bytes_max would add", "large values");
+  if (const Daemons* daemons = plan.fitter.plan().target->daemons();
+      daemons && !daemons->nodes_min())
+    add(R"("nodes_min" would add)", "the smallest cluster");
+  return lines;
 }
 
 Value plan_to_value(const CertifyRequest& request, const Suite& suite, const Conclusion& best) {
-  std::set<size_t> all;
-  while (all.size() < suite.cells.size()) all.insert(all.size());
-  const std::set<size_t> required = required_cases(suite, all, {}, {});
   Value::Array cases;
-  for (const SuiteCell& cell : suite.cells)
-    cases.push_back(Value::object(
-        {{Symbol("id"), cell.cell.id},
-         {Symbol("required"), required.contains(cases.size())},
-         {Symbol("expected_ms"), to_ms(cell.duration)},
-         {Symbol("for"),
-          list_to_value(cell.members, [](const SuiteCell& one) { return Value(one.cell.id); })},
-         {Symbol("spec"), spec_to_value(cell.cell.spec)}}));
+  for (const PlannedRun& cell : suite.cells)
+    cases.push_back(Value::object({{Symbol("id"), cell.cell.id},
+                                   {Symbol("required"), cell.need == Need::kRequired},
+                                   {Symbol("expected_ms"), to_ms(cell.duration)},
+                                   {Symbol("spec"), spec_to_value(cell.cell.spec)}}));
   return Value::object({{Symbol("format"), "assay-suite-plan"},
                         {Symbol("version"), 1},
                         {Symbol("target"), request.target},
@@ -140,44 +158,51 @@ Value plan_to_value(const CertifyRequest& request, const Suite& suite, const Con
                         {Symbol("inventory"), PlainForm().write(best.inventory)}});
 }
 
-std::string duration_text(const CertifyRequest& request, const Suite& suite,
-                          const CertifyOptions& options) {
-  const Jobs jobs = suite_jobs(request, options.jobs);
-  std::set<size_t> all;
-  while (all.size() < suite.cells.size()) all.insert(all.size());
-  const Nanos round = side_by_side(suite, all, jobs);
-  Nanos total = scaled_time(round, request.profile.rounds);
-  if (request.profile.time_budget) total = std::max(round, std::min(request.time_limit, total));
-  std::string text, more;
-  if (const Nanos budget = suite_budget(request, options.max_time); budget != kNever) {
-    const std::set<size_t> required = required_cases(suite, all, {}, {});
+// It cannot know how much CPU the store takes, and so how many runs fit side by side.
+Nanos side_by_side(const std::vector<PlannedRun>& runs, Need least, const Jobs& jobs) {
+  Nanos work, longest;
+  for (const PlannedRun& run : runs) {
+    if (run.need < least) continue;
+    work += run.duration;
+    longest = std::max(longest, run.duration);
+  }
+  return std::max(longest, work / jobs.most);
+}
+
+std::string duration_text(const TestPlan& plan, const CertifyOptions& options) {
+  const Jobs jobs = suite_jobs(plan.request, options.jobs);
+  const Nanos checklist = side_by_side(plan.checklist, Need::kListed, jobs);
+  const Nanos round = side_by_side(plan.suite.cells, Need::kOptional, jobs);
+  const Nanos planned = plan.request.time_limit;
+  Nanos total = planned;
+  if (plan.turns_max != INT_MAX) {
+    total = round * (plan.draws ? 2 * plan.turns_max - 1 : plan.turns_max);
+    if (planned > Nanos{}) total = std::min(total, planned);
+  }
+  total = std::min(std::max(total, checklist), options.max_time);
+  std::string text;
+  const auto optional = std::ranges::count(plan.suite.cells, Need::kOptional, &PlannedRun::need);
+  if (optional > 0) {
     std::vector<std::string_view> names;
-    names.reserve(required.size());
-    size_t optional = 0;
-    for (const size_t index : all) {
-      const SuiteCell& cell = suite.cells[index];
-      if (!required.contains(index))
-        optional += std::max<size_t>(1, cell.members.size());
-      else if (cell.runs_beside.empty())
-        names.push_back(cell.cell.id);
-    }
-    const Nanos least = side_by_side(suite, required, jobs);
+    for (const PlannedRun& run : plan.checklist) names.push_back(run.cell.id);
     text = plan_section(
         fmt::format(
-            "required, in {} or more; the other {} test cases and their items only as time allows",
-            rough_duration(least), optional),
+            "the checklist, in {} or more; the other {} and their items only as time allows",
+            rough_duration(checklist), counted(optional, "test case", "test cases")),
         {fmt::to_string(fmt::join(names, ", "))});
-    if (least > options.max_time)
-      text += "warning: --max-time is too short for them, so the verdict will be VACUOUS at best\n";
-    total = std::min({total, std::max(least, budget), options.max_time});
-    // The schedule cannot know how much CPU the store takes, and so how many runs fit side by side.
-    if (total < budget) more = " to " + rough_duration(budget) + ", by the store's speed";
-  } else if (text = overrun_warning(request, round); !text.empty()) {
-    text += "\n";
   }
-  return text + fmt::format("expected duration: {}{}{}, for up to {}, with {}\n",
-                            more.empty() ? "about " : "", rough_duration(total), more,
-                            size_text(suite), jobs.text());
+  if (side_by_side(plan.checklist, Need::kRequired, jobs) > options.max_time)
+    text +=
+        "warning: --max-time is too short for the checklist, so the verdict will be VACUOUS at "
+        "best\n";
+  if (planned > Nanos{} && checklist > planned && options.max_time == kNever)
+    text += fmt::format(
+        "warning: the checklist always runs whole, and will take more than {}; --max-time sets a "
+        "hard limit\n",
+        format_duration(planned));
+  return text +
+         fmt::format("expected duration: about {}, for up to {}, with {}\n", rough_duration(total),
+                     counted(plan.suite.cells.size(), "test case", "test cases"), jobs.text());
 }
 
 }  // namespace
@@ -185,8 +210,8 @@ std::string duration_text(const CertifyRequest& request, const Suite& suite,
 Conclusion best_conclusion(const CertifyRequest& request, const Suite& suite,
                            const KnownFailures& known) {
   std::vector<CertificateCell> records;
-  for (SuiteCell cell : suite.cells) {
-    if (!cell.control_for) set_avoided(known.triggers(), cell);
+  for (PlannedRun cell : suite.cells) {
+    if (!cell.control_for) avoid(known.triggers(), cell);
     records.push_back(best_record(cell));
   }
   CertifyRequest unmeasured = request;
@@ -199,8 +224,10 @@ Result<void> print_suite(const CertifyOptions& options, Console& console) {
   if (auto suite = make_suite(request, 0); !suite) return suite.error();
   if (request.hosts.empty())  // a plan contacts no host
     if (auto probed = probe_machines(request, console); !probed) return probed;
-  const auto suite = make_suite(request, 0);
-  if (!suite) return suite.error();
+  const auto plan = make_test_plan(
+      request, {.known = options.known_failures, .explores = !is_flawed_design(request)});
+  if (!plan) return plan.error();
+  const Suite* suite = &plan->suite;
   const Conclusion best = best_conclusion(request, *suite, options.known_failures);
   if (console.json()) {
     std::fputs(pretty_json(plan_to_value(request, *suite, best)).c_str(), stdout);
@@ -212,7 +239,8 @@ Result<void> print_suite(const CertifyOptions& options, Console& console) {
   if (!runs) return runs.error();
   console.say(plan_section("warning", unmatched_names(*suite, options.known_failures)) +
               scope_text(*suite, best, console.verbose()) + *runs +
-              duration_text(request, *suite, options) +
+              plan_section("the search draws from", draw_lines(*plan)) +
+              duration_text(*plan, options) +
               (console.verbose() ? "" : "-v lists every test case and item\n"));
   return {};
 }

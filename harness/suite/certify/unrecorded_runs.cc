@@ -34,7 +34,6 @@ CertificateCell blank_record_of(const Value& spec, const Ledger& begun, const st
   std::string id(spec["run"].text_or("test_case", name));
   id = id.substr(0, id.rfind(".attempt"));
   const std::string workload(spec.text_or("workload", ""));
-  if (const CertificateCell* beside = begun.find(id + "." + workload)) return *beside;
   const CertificateCell* first = begun.find(id);
   if (first != nullptr && first->workload == workload) return *first;
   CertificateCell record = first != nullptr ? *first : CertificateCell{.id = id};

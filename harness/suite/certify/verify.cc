@@ -287,12 +287,13 @@ class Verification {
   void check_planned_case(const PlannedCase& asked) {
     const auto cell = std::ranges::find(certificate_.cells, asked.id, &CertificateCell::id);
     if (cell == certificate_.cells.end()) {
-      if (asked.control_for || std::ranges::count(certificate_.budget.left_out, asked.id) == 0)
+      if (asked.control_for || asked.required || std::ranges::count(certificate_.budget.left_out, asked.id) == 0)
         say(asked.id + ": test case is missing from the certificate");
       return;
     }
     if (cell->target != asked.target || cell->control_for != asked.control_for ||
         cell->evidence.purpose.repeats_failure || cell->evidence.purpose.tracer_crashes ||
+        (asked.required && cell->evidence.purpose.source != RunSource::kChecklist) ||
         (cell->evidence.purpose.beyond_claims && !asked.beyond_claims))
       say(asked.id + ": test case differs from that of the profile");
     const auto ran = settings_.find(cell->id);

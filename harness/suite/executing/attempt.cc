@@ -1,5 +1,8 @@
 #include "harness/suite/executing/attempt.h"
 
+#include <algorithm>
+
+#include "harness/plan/deadline.h"
 #include "results/stored/store.h"
 
 namespace assay {
@@ -15,6 +18,19 @@ constexpr std::pair<RunOutcome, ExitCode> kOutcomeCodes[] = {
     {RunOutcome::kInterrupted, kExitInterrupted}};
 
 }  // namespace
+
+Nanos least_duration(const TestSpec& spec) {
+  return spec.backend == BackendKind::kSim ? Nanos{} : spec.soak.value_or(spec.time_limit);
+}
+
+void lengthen(TestSpec& spec, int factor) {
+  if (factor == 1) return;
+  spec.deadline = deadline_of(spec) * factor;
+  spec.time_limit = spec.time_limit * factor;
+  spec.min_faults *= factor;
+  if (spec.overtime) spec.overtime = std::min(*spec.overtime * factor, kOvertimeMax);
+  spec.idle_rate = 0;  // it may be why the evidence was too thin
+}
 
 ExitCode exit_code(RunOutcome outcome) {
   for (const auto& [known, code] : kOutcomeCodes)

@@ -21,9 +21,12 @@ struct TestCase {
   std::vector<std::string> arguments;
   bool negative_control = false;  // the store is broken on purpose
   KnownFailures known;            // the run goes on past these
-  // Its owner takes the attempts of --beside one by one. Otherwise the worst stands for them all.
-  bool is_pack = false;
+  int attempt = 1;
 };
+
+Nanos least_duration(const TestSpec& spec);  // in real time
+// For another try: the load, and the faults that it waits for, so many times as long.
+void lengthen(TestSpec& spec, int factor);
 
 enum class RunOutcome { kValid, kVacuous, kUnknown, kBlocked, kInvalid, kFailed, kInterrupted };
 
@@ -46,7 +49,6 @@ struct RunAttempt {
   bool rechecked = false;  // the history was checked again with a larger budget
   Nanos took;
   Nanos cpu;  // of all its processes on this machine; zero if that is unknown
-  std::vector<RunAttempt> beside = {};  // NOLINT(readability-redundant-member-init): of a pack
 
   RunOutcome outcome() const;
   RunEvidence evidence() const;  // named after its folder

@@ -9,7 +9,6 @@
 #include "harness/render.h"
 #include "harness/suite/executing/executor.h"
 #include "results/files/files.h"
-#include "results/files/json_lists.h"
 #include "results/measure/requirement.h"
 
 namespace assay {
@@ -25,8 +24,10 @@ bool render_reports_again(const std::string& run_folder) {
   return true;
 }
 
-void take_report(RunAttempt& attempt, const Value& printed, CapturedProcess::Exit exit,
-                 bool stopped) {
+// A run with several workloads has printed its worst one first.
+void finish_run(RunAttempt& attempt, CapturedProcess::Exit exit, bool stopped) {
+  const auto parsed = parse_json(exit.output, "");
+  const Value printed = parsed ? *parsed : Value();
   attempt.printed = printed;
   if (exit.code >= 0 && exit.code != kExitHarness)
     exit.code = static_cast<int>(printed.int_or("exit_code", exit.code));
@@ -44,26 +45,6 @@ void take_report(RunAttempt& attempt, const Value& printed, CapturedProcess::Exi
   attempt.reason = attempt.outcome() == RunOutcome::kFailed && !error.empty()
                        ? error
                        : attempt.printed.text_or("reason", "the run ended without a result");
-}
-
-// The run has printed its worst workload first. A pack's attempt is that of its first workload.
-void finish_run(RunAttempt& attempt, const TestCase& test_case, const CapturedProcess::Exit& exit,
-                bool stopped) {
-  const auto parsed = parse_json(exit.output, "");
-  const Value printed = parsed ? *parsed : Value();
-  if (!test_case.is_pack || printed["beside"].is_null())
-    return take_report(attempt, printed, exit, stopped);
-  const auto report_of = [&](const std::string& workload) -> const Value& {
-    for (const Value& report : items_in(printed["beside"]))
-      if (report.text_or("workload", "") == workload) return report;
-    return printed;
-  };
-  take_report(attempt, report_of(test_case.spec.workload), exit, stopped);
-  for (const std::string& workload : test_case.spec.beside) {
-    RunAttempt other{.test_case = attempt.test_case, .number = attempt.number};
-    take_report(other, report_of(workload), exit, stopped);
-    attempt.beside.push_back(std::move(other));
-  }
 }
 
 // A recheck that decides nothing leaves the attempt unknown.
@@ -131,7 +112,7 @@ RunAttempt AttemptCommand::result(const CapturedProcess::Exit& exit, bool stoppe
   RunAttempt finished = attempt;
   finished.cpu += exit.cpu;
   is_recheck() ? finish_recheck(finished, test_case.spec, exit, stopped)
-               : finish_run(finished, test_case, exit, stopped);
+               : finish_run(finished, exit, stopped);
   return finished;
 }
 

@@ -7,7 +7,6 @@
 
 #include "checkers/base/formatting.h"
 #include "checkers/history/episode_lines.h"
-#include "harness/plan/deadline.h"
 #include "harness/suite/executing/machine_load.h"
 #include "nemesis/nemesis.h"
 #include "results/files/files.h"
@@ -52,17 +51,16 @@ class SuiteRunner {
       }
       if (running_.empty()) break;
       explain_wait();
-      schedule_.observe(executor_.now());
       if (!stopping()) options_.on_wait();
       if (executor_.interrupted() || is_past_limit()) executor_.cancel();
-      if (executor_.now() > options_.deadline) executor_.cancel_queued();
       if (const auto attempt = executor_.wait()) finish(*attempt);
       if (executor_.now() - last_line_ >= kSilenceMax && !running_.empty()) show(running_text());
     }
     if (error_) return *error_;
     if (executor_.interrupted()) return SuiteEnd::kInterrupted;
     if (stopped_) return lacks_host_ ? SuiteEnd::kLostHost : SuiteEnd::kStopped;
-    return done_ < size() ? SuiteEnd::kOutOfTime : SuiteEnd::kCompleted;
+    const bool is_cut_short = options_.size == SIZE_MAX ? is_past_limit() : done_ < options_.size;
+    return is_cut_short ? SuiteEnd::kOutOfTime : SuiteEnd::kCompleted;
   }
 
  private:
@@ -71,7 +69,6 @@ class SuiteRunner {
     Nanos since;
   };
 
-  size_t size() const { return std::max(options_.size, schedule_.size()); }
   bool is_past_limit() const { return executor_.now() >= options_.limit; }
   bool stopping() const { return stopped_ || error_ || executor_.interrupted() || is_past_limit(); }
 
@@ -86,7 +83,7 @@ class SuiteRunner {
     constexpr Nanos kSteady = seconds(3);
     if (std::exchange(steady_runs_, running_.size()) != running_.size())
       steady_since_ = executor_.now();
-    if (!options_.jobs.by_load || stopping() || schedule_.waiting().empty() ||
+    if (!options_.jobs.by_load || stopping() || !has_more_ ||
         std::ssize(running_) == options_.jobs.most || running_.size() > explained_runs_ / 2 ||
         executor_.now() - steady_since_ < kSteady)
       return;
@@ -101,11 +98,6 @@ class SuiteRunner {
       for (const auto& [name, text] : coverage->facts)
         if (name == kRateLimitLine && !std::exchange(explained_rate_, true))
           show("not tested at " + text + "; each run measures this anew", true);
-  }
-
-  int tries_of(const RunAttempt& attempt) const {
-    return attempt.number - static_cast<int>(lost_attempts_.count(attempt.test_case) +
-                                             failed_once_.count(attempt.test_case));
   }
 
   // False: the suite ends.
@@ -131,34 +123,16 @@ class SuiteRunner {
     start(test_case, {.test_case = attempt.test_case, .number = attempt.number + 1});
   }
 
-  // A busy machine can cause one, and it says nothing about the store.
-  bool gets_second_try(const TestCase& test_case, const RunAttempt& attempt) {
-    return attempt.outcome() == RunOutcome::kFailed && attempt.code != kExitBadInput &&
-           attempt.lost_host().empty() && !test_case.spec.soak && options_.attempts_max > 1 &&
-           options_.repeats_failure(attempt) && failed_once_.insert(attempt.test_case).second;
-  }
-
-  bool needs_retry(const TestCase& test_case, const RunAttempt& attempt) const {
-    const RunOutcome outcome = attempt.outcome();
-    if (outcome == RunOutcome::kFailed || outcome == RunOutcome::kInterrupted ||
-        test_case.spec.soak)
-      return false;
-    const bool is_new = is_violation(outcome) && !(options_.is_known && options_.is_known(attempt));
-    if (!test_case.negative_control && (is_new || is_safety_undecided(attempt))) return false;
-    return tries_of(attempt) < options_.attempts_max && options_.lacks_evidence(attempt);
-  }
+  Nanos usual_duration() const { return spent_ / static_cast<int64_t>(std::max<size_t>(1, done_)); }
 
   bool begin_next() {
-    // A series may be too long to list.
-    while (schedule_.waiting().size() < 2 && schedule_.size() < options_.size) {
-      ScheduledCase next{.index = schedule_.size()};
-      if (options_.deadline != kNever)
-        next.at_least = least_duration(options_.test_case(next.index).spec);
-      schedule_.add(next);
-    }
-    const auto index = schedule_.take(executor_.now());
-    if (index) begin(*index);
-    return index.has_value();
+    auto test_case = begun_ < options_.size ? options_.test_case(begun_) : std::nullopt;
+    has_more_ = test_case &&
+                (options_.deadline == kNever ||
+                 executor_.now() + std::max(least_duration(test_case->spec), usual_duration()) <=
+                     options_.deadline);
+    if (has_more_) begin(std::move(*test_case), begun_++);
+    return has_more_;
   }
 
   int free_host_slot() const {
@@ -168,33 +142,16 @@ class SuiteRunner {
     return slot;
   }
 
-  void begin(size_t index) {
-    TestCase test_case = options_.test_case(index);
+  void begin(TestCase test_case, size_t index) {
     if (!test_case.spec.hosts.empty() && options_.jobs.most > 1)
       test_case.spec.host_slot = free_host_slot();
-    const auto previous = options_.previous ? options_.previous(index) : std::nullopt;
-    if (!previous) return start(test_case, {.test_case = index});
-    if (needs_recheck(*previous)) return recheck(test_case, *previous);
-    if (previous->outcome() == RunOutcome::kFailed || needs_retry(test_case, *previous))
-      return start(test_case, {.test_case = index, .number = previous->number + 1});
-    count_done(index);
-  }
-
-  void count_done(size_t index) {
-    schedule_.done(index, executor_.now());
-    ++done_;
+    if (const auto earlier = options_.unchecked ? options_.unchecked(index) : std::nullopt)
+      return recheck(test_case, *earlier);
+    start(test_case, {.test_case = index, .number = test_case.attempt});
   }
 
   void start(const TestCase& test_case, const RunAttempt& attempt) {
-    TestCase longer = test_case;
-    const int factor = std::min(tries_of(attempt), options_.attempts_max);
-    longer.spec.time_limit = longer.spec.time_limit * factor;
-    if (factor > 1) longer.spec.deadline = deadline_of(test_case.spec) * factor;
-    longer.spec.min_faults *= factor;
-    if (tries_of(attempt) > 1)
-      longer.spec.idle_rate = 0;  // it may be why the evidence was too thin
-    schedule_.retry(attempt.test_case, factor, executor_.now());
-    track(executor_.start(longer, attempt), test_case, attempt);
+    track(executor_.start(test_case, attempt), test_case, attempt);
   }
 
   void recheck(const TestCase& test_case, const RunAttempt& attempt) {
@@ -225,13 +182,13 @@ class SuiteRunner {
       return executor_.cancel();
     }
     if (attempt.outcome() == RunOutcome::kInterrupted) {
-      if (is_past_limit() && options_.attempts_max > 1)
+      if (is_past_limit())
         show(fmt::format("{}: stopped at the limit after {}; it counts as not run{}", test_case.id,
                          format_point(attempt.took),
                          attempt.took > least_duration(test_case.spec) * 2 + kSilenceMax
                              ? ", and the store may be stuck"
                              : ""));
-      if (!stopping() && executor_.now() <= options_.deadline) count_done(attempt.test_case);
+      if (!stopping()) ++done_;
       return;
     }
 
@@ -239,36 +196,26 @@ class SuiteRunner {
         regain_hosts(test_case, attempt) && attempt.outcome() == RunOutcome::kFailed)
       return repeat_after_loss(test_case, attempt);
 
-    schedule_.attempt_ended(attempt.test_case, attempt.took, attempt.cpu);
-    const bool repeats = !stopping() && gets_second_try(test_case, attempt);
-    const bool retry = repeats || (!stopping() && needs_retry(test_case, attempt));
-    if (retry) start(test_case, {.test_case = attempt.test_case, .number = attempt.number + 1});
-    if (!retry) count_done(attempt.test_case);
+    ++done_;
+    spent_ += attempt.took;
     failed_ += is_violation(attempt.outcome()) && !test_case.negative_control;
-    show(attempt_text(test_case, attempt) + (repeats ? " (trying once more)"
-                                             : retry ? " (retrying for longer)"
-                                                     : ""),
-         attempt.outcome() == RunOutcome::kFailed);
-    for (size_t i = 0; i < attempt.beside.size(); ++i)
-      if (RunAttempt other = attempt.beside[i]; other.outcome() != attempt.outcome()) {
-        other.took = attempt.took;
-        show(attempt_text({test_case.id + "." + test_case.spec.beside.at(i)}, other));
-      }
+    show(attempt_text(test_case, attempt), attempt.outcome() == RunOutcome::kFailed);
     explain_rate(attempt);
+  }
+
+  std::string progress_text() const {
+    if (options_.progress) return options_.progress();
+    const auto left = static_cast<int64_t>(std::min<size_t>(options_.size - done_, 1'000'000));
+    const Nanos time =
+        std::min(usual_duration() * left / std::max<int64_t>(1, std::ssize(running_)),
+                 options_.deadline - executor_.now());
+    return fmt::format("{}/{}{}", done_, options_.size, stopping() ? "" : time_left_text(time));
   }
 
   // On a terminal, the next line replaces this one unless it `stays`.
   void show(const std::string& text, bool stays = false) {
     last_line_ = executor_.now();
-    std::string line = fmt::format("[{}{}{}/{}", options_.label, options_.label.empty() ? "" : ", ",
-                                   done_, size());
-    const Nanos time = std::min(schedule_.time_left(last_line_, size() - schedule_.size()),
-                                options_.limit - last_line_);
-    if (time > Nanos{} && !stopping()) {
-      const int64_t left = time / seconds(1) + 1;
-      line += fmt::format(", {}:{:02} left", left / 60, left % 60);
-    }
-    line = report::printable(line + "] " + text);
+    const std::string line = report::printable(fmt::format("[{}] {}", progress_text(), text));
     if (stays) return console_.note(line);
     console_.step(line, failed_ == 0 ? "" : fmt::format("{} failed ", failed_));
   }
@@ -284,13 +231,11 @@ class SuiteRunner {
 
   std::string attempt_text(const TestCase& test_case, const RunAttempt& attempt) const {
     const bool detected = test_case.negative_control && is_violation(attempt.outcome()) &&
-                          !stopping() && !options_.lacks_evidence(attempt);
+                          !stopping() && options_.is_detected(attempt);
     std::string line = fmt::format("{}: {} in {}", test_case.id,
                                    detected ? "detected, as expected," : attempt.word(),
                                    format_point(attempt.took));
-    int64_t ok = attempt.printed["operations"].int_or("ok", 0);
-    for (const RunAttempt& other : attempt.beside)
-      ok += other.printed["operations"].int_or("ok", 0);
+    const int64_t ok = attempt.printed["operations"].int_or("ok", 0);
     if (attempt.outcome() == RunOutcome::kValid && ok > 0 && attempt.took > Nanos{} &&
         test_case.spec.backend != BackendKind::kSim)
       line += fmt::format(", {} ok/s", seconds(ok) / attempt.took);
@@ -304,17 +249,15 @@ class SuiteRunner {
   Executor& executor_;
   Console& console_;
   std::map<size_t, Active> running_;
-  Schedule by_index_{
-      {.deadline = options_.deadline, .parallel = static_cast<double>(options_.jobs.most)}};
-  Schedule& schedule_ = options_.schedule != nullptr ? *options_.schedule : by_index_;
-  size_t done_ = 0, failed_ = 0;
+  size_t begun_ = 0, done_ = 0, failed_ = 0;
+  Nanos spent_;  // by those that are done
+  bool has_more_ = true;
   size_t steady_runs_ = 0, explained_runs_ = SIZE_MAX;
   Nanos steady_since_;
   bool explained_rate_ = false;
   Nanos last_line_ = executor_.now();
   bool stopped_ = false, lacks_host_ = false;
   std::multiset<size_t> lost_attempts_;  // their test cases
-  std::set<size_t> failed_once_;
   std::optional<Error> error_;
 };
 
@@ -333,8 +276,9 @@ std::string Jobs::text() const {
                  : fmt::format("{} at a time", most);
 }
 
-Nanos least_duration(const TestSpec& spec) {
-  return spec.backend == BackendKind::kSim ? Nanos{} : spec.soak.value_or(spec.time_limit);
+std::string time_left_text(Nanos time) {
+  const int64_t left = time / seconds(1) + 1;
+  return time > Nanos{} ? fmt::format(", {}:{:02} left", left / 60, left % 60) : "";
 }
 
 bool is_inconclusive(const RunAttempt& attempt) {

@@ -1,19 +1,17 @@
-// The suite runner behind certify, calibrate, experiment, `run --seeds` and `rerun --times`.
+// Runs test cases side by side, for certify, calibrate, compare, shrink, experiment and series.
 //
-// The retry policy:
-// - Invalid and blocked are final, except for a control or known failure that lacks evidence.
-// - A harness failure is final, so that a retry cannot hide it, and a full disk ends the suite.
-// - After the loss of a host, the suite waits for it and runs the case again.
+// Its owner decides what runs, and what runs again. The runner only sees each run to its end:
 // - Undecided safety is rechecked with a larger budget; the history is never replaced.
-// - With insufficient evidence it runs again, and attempt N runs N times as long.
+// - After the loss of a host, it waits for the host and runs the case again.
+// - A full disk ends the suite.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <optional>
 
 #include "harness/console.h"
 #include "harness/suite/executing/executor.h"
-#include "harness/suite/executing/schedule.h"
 
 namespace assay {
 
@@ -25,8 +23,6 @@ enum class SuiteControl {
 
 // True for a vacuous run, and for one whose progress could not be checked.
 bool is_inconclusive(const RunAttempt& attempt);
-
-Nanos least_duration(const TestSpec& spec);  // in real time
 
 // How many test cases run at once.
 struct Jobs {
@@ -40,26 +36,20 @@ struct Jobs {
 };
 
 struct SuiteOptions {
-  size_t size = 0;
-  // Called when a test case is due, so it may depend on the results so far.
-  std::function<TestCase(size_t index)> test_case;
-  // Receives every attempt, including those that are retried or interrupted.
+  size_t size = SIZE_MAX;  // if it is known
+  // Called when there is room, with the number of those that have begun. Nothing: none for now, and
+  // the suite ends once none runs.
+  std::function<std::optional<TestCase>(size_t index)> test_case;
+  // Receives every attempt, including those that are interrupted.
   std::function<SuiteControl(const RunAttempt&)> on_attempt;
-  // Whether another attempt is wanted. The retry policy has the last word.
-  std::function<bool(const RunAttempt&)> lacks_evidence = is_inconclusive;
-  // Whether all of its violations are known failures.
-  std::function<bool(const RunAttempt&)> is_known;
-  // Whether a harness failure is tried once more, as it is if there may be several attempts.
-  std::function<bool(const RunAttempt&)> repeats_failure = [](const RunAttempt&) { return true; };
   std::function<void()> on_wait = [] {};                     // several times a second
   std::function<bool()> runs_singly = [] { return false; };  // for now
-  // When resuming: a test case's last attempt. After a harness failure the case runs again.
-  std::function<std::optional<RunAttempt>(size_t index)> previous;
-  std::string label;  // "round 2/4": begins each progress line
+  // When resuming: an attempt whose history is to be checked again in place of a run.
+  std::function<std::optional<RunAttempt>(size_t index)> unchecked;
+  // Whether a negative control has violated what it must.
+  std::function<bool(const RunAttempt&)> is_detected = [](const RunAttempt&) { return true; };
+  std::function<std::string()> progress;  // begins each line; without it, "3/8, 1:30 left"
   Jobs jobs;
-  // Its owner may add test cases as results come. Null: `size` of them start by index.
-  Schedule* schedule = nullptr;
-  int attempts_max = 3;
   // On the executor's clock. A test case that would end later is not started.
   Nanos deadline = kNever;
   Nanos limit = kNever;          // then the running attempts are stopped
@@ -67,6 +57,8 @@ struct SuiteOptions {
 };
 
 enum class SuiteEnd { kCompleted, kOutOfTime, kStopped, kInterrupted, kLostHost };
+
+std::string time_left_text(Nanos time);  // ", 1:30 left"; empty if there is none
 
 // Prints a progress line per attempt, and during long waits. An error means that a run could not be
 // started.

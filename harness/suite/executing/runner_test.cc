@@ -37,7 +37,6 @@ class SuiteRunnerTest : public ::testing::Test {
     return outcomes;
   }
 
-  const Verdict vacuous_{.safety = Safety::kVacuous};
   const Verdict undecided_{.safety = Safety::kUnknown};
   const Verdict invalid_{.safety = Safety::kInvalid};
   TestCase test_case_{.id = "case"};
@@ -48,12 +47,6 @@ class SuiteRunnerTest : public ::testing::Test {
   int losses_ = 0;
   Result<void> hosts_;
 };
-
-TEST_F(SuiteRunnerTest, RetriesAVacuousRunForLongerAndReportsEveryAttempt) {
-  EXPECT_THAT(run({vacuous_}), ElementsAre("vacuous", "valid"));
-  EXPECT_THAT(run({vacuous_, vacuous_, vacuous_}), ElementsAre("vacuous", "vacuous", "vacuous"));
-  EXPECT_EQ(started_.back().spec.time_limit, test_case_.spec.time_limit * 3);
-}
 
 TEST_F(SuiteRunnerTest, RunsThatShareHostsGetSlotsOfTheirOwn) {
   const auto slots = [this](int jobs) {
@@ -68,18 +61,6 @@ TEST_F(SuiteRunnerTest, RunsThatShareHostsGetSlotsOfTheirOwn) {
   EXPECT_THAT(slots(1), ElementsAre(0, 0, 0));
   EXPECT_THAT(slots(3), ElementsAre(1, 2, 3));
   EXPECT_EQ(*slots(2).rbegin(), 2);
-}
-
-TEST_F(SuiteRunnerTest, NeverRetriesAViolation) {
-  options_.lacks_evidence = [](const RunAttempt&) { return true; };
-  EXPECT_THAT(run({invalid_}), ElementsAre("invalid"));
-  EXPECT_THAT(run({Verdict{.progress = Progress::kBlocked}}), ElementsAre("blocked"));
-}
-
-TEST_F(SuiteRunnerTest, TriesOnceMoreAfterAHarnessFailure) {
-  EXPECT_THAT(run({std::nullopt}), ElementsAre("failed", "valid"));
-  EXPECT_EQ(started_.back().spec.time_limit, test_case_.spec.time_limit);
-  EXPECT_THAT(run({std::nullopt, std::nullopt}), ElementsAre("failed", "failed"));
 }
 
 TEST_F(SuiteRunnerTest, RechecksAnUndecidedHistoryInsteadOfReplacingIt) {
@@ -102,10 +83,6 @@ TEST_F(SuiteRunnerTest, RepeatsWhatALostHostEndedUnlessItShowedAViolation) {
   EXPECT_THAT(progress_, ::testing::HasSubstr("giving up on the hosts: n2: no route"));
 }
 
-TEST_F(SuiteRunnerTest, RetriesASafeRunOnAStalledHost) {
-  EXPECT_THAT(run({Verdict{.progress = Progress::kUnknown}}), ElementsAre("unknown", "valid"));
-}
-
 TEST(SuiteRunner, StartsInTheGivenOrderAndOnlyWhereTheMachineHasRoom) {
   struct FullMachine : ScriptedExecutor {
     using ScriptedExecutor::ScriptedExecutor;
@@ -114,9 +91,7 @@ TEST(SuiteRunner, StartsInTheGivenOrderAndOnlyWhereTheMachineHasRoom) {
   for (const bool by_load : {true, false}) {
     FullMachine executor([](const TestCase&, const RunAttempt&) { return Verdict{}; });
     std::vector<std::pair<size_t, size_t>> ended;  // and how many had started by then
-    Schedule schedule({});
-    for (const size_t index : {2, 0, 1}) schedule.add({index});
-    SuiteOptions options{.jobs = 3, .schedule = &schedule};
+    SuiteOptions options{.size = 3, .jobs = 3};
     options.jobs.by_load = by_load;
     options.test_case = [](size_t) { return TestCase{}; };
     options.on_attempt = [&](const RunAttempt& attempt) {
@@ -125,7 +100,7 @@ TEST(SuiteRunner, StartsInTheGivenOrderAndOnlyWhereTheMachineHasRoom) {
     };
     Console console({});
     ASSERT_TRUE(run_suite(options, executor, console).ok());
-    EXPECT_EQ(ended, (decltype(ended){{2, by_load ? 1 : 3}, {0, by_load ? 2 : 3}, {1, 3}}));
+    EXPECT_EQ(ended, (decltype(ended){{0, by_load ? 1 : 3}, {1, by_load ? 2 : 3}, {2, 3}}));
   }
 }
 
@@ -146,10 +121,10 @@ TEST_F(SuiteRunnerTest, ShowsProgressWithTheTimeLeft) {
   EXPECT_THAT(progress_, ::testing::HasSubstr("[4/4] case: valid"));
 }
 
-TEST_F(SuiteRunnerTest, ProgressNamesTheRoundAndShortensAWitness) {
-  options_.label = "round 2/4";
+TEST_F(SuiteRunnerTest, ProgressHasItsOwnersTextAndShortensAWitness) {
+  options_.progress = [] { return "search"; };
   run({Verdict{.safety = Safety::kInvalid, .reason = std::string(300, 'x')}});
-  EXPECT_THAT(progress_, ::testing::StartsWith("[round 2/4, 1/1] case: invalid"));
+  EXPECT_THAT(progress_, ::testing::StartsWith("[search] case: invalid"));
   EXPECT_LT(progress_.size(), 140u) << progress_;
 }
 

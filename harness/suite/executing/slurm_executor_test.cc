@@ -93,7 +93,6 @@ class SlurmExecutorTest : public ::testing::Test {
     planned_ = std::move(planned);
     std::vector<std::string> outcomes;
     SuiteOptions options{.size = size, .jobs = 4, .deadline = deadline};
-    options.attempts_max = 1;  // or the suite would repeat a failure itself
     options.test_case = [](size_t i) {
       return TestCase{std::string(1, static_cast<char>('a' + i))};
     };

@@ -9,7 +9,6 @@
 
 #include "checkers/base/formatting.h"
 #include "harness/suite/certify/certify.h"
-#include "harness/suite/planning/priorities.h"
 #include "results/testing/temp_folder.h"
 
 namespace assay::allowed_gaps_test {
@@ -39,11 +38,8 @@ class Gaps : public testing::Test {
     const auto suite = make_suite(request_, 0);
     EXPECT_TRUE(suite.ok()) << suite.error().message;
     if (!suite) return {};
-    const std::vector<size_t> all = cases_by_value(*suite);
     Suite least = *suite;
-    least.cells.clear();
-    for (const size_t index : required_cases(*suite, {all.begin(), all.end()}, {}, {}))
-      least.cells.push_back(suite->cells[index]);
+    std::erase_if(least.cells, [](const PlannedRun& run) { return run.need != Need::kRequired; });
     return best_conclusion(request_, least);
   }
 

@@ -6,8 +6,8 @@
 #include "checkers/base/option_role.h"
 #include "harness/plan/episodes.h"
 #include "harness/plan/items.h"
+#include "harness/plan/spec_edits.h"
 #include "harness/suite/planning/purpose.h"
-#include "harness/suite/planning/variations.h"
 #include "nemesis/faults/ext4.h"
 #include "nemesis/faults/spared_files.h"
 #include "nemesis/selection.h"
@@ -93,20 +93,20 @@ std::optional<TestSpec> spec_avoiding(const TestSpec& spec, const Triggers& trig
   return changed ? std::optional(changed->first) : std::nullopt;
 }
 
-void set_avoided(const Triggers& triggers, SuiteCell& cell) {
-  RunPurpose& purpose = cell.purpose;
-  if (triggers == purpose.avoided) return;
-  const auto plan = make_plan(cell.cell.spec);
-  if (!plan) return;
-  const auto changed = avoidance::plan_avoiding(cell.cell.spec, *plan, triggers);
-  const Plan& ran = changed ? changed->second : *plan;
-  cell.items.merge(purpose.left_out);
-  purpose.left_out.clear();
-  purpose.avoided = changed ? triggers : Triggers();
+void avoid(const Triggers& triggers, PlannedRun& run) {
+  if (triggers.empty()) return;
+  const auto plan = make_plan(run.cell.spec);
+  const auto changed =
+      plan ? avoidance::plan_avoiding(run.cell.spec, *plan, triggers) : std::nullopt;
+  if (!changed) return;
+  const auto& [spec, ran] = *changed;
+  run.cell.spec = spec;
+  RunPurpose& purpose = run.purpose;
   RunPurpose possible = purpose_of(ran);
+  purpose.avoided = triggers;
   purpose.optional = std::move(possible.optional);
   purpose.faults = std::move(possible.faults);
-  if (!changed) return;
+  purpose.is_traced = possible.is_traced;
   ItemSet lost = planned_items(*plan);
   for (const ItemId& id : planned_items(ran)) lost.erase(id);
   // A guarantee counts a fault only once it has hit the leader.
@@ -114,7 +114,7 @@ void set_avoided(const Triggers& triggers, SuiteCell& cell) {
     if (fault.shapes == std::vector<std::string>{avoidance::kFollower})
       lost.insert(item_of(*fault.nemesis, ran));
   for (const ItemId& id : lost)
-    if (cell.items.erase(id) > 0) purpose.left_out.insert(id);
+    if (run.items.erase(id) > 0) purpose.left_out.insert(id);
 }
 
 }  // namespace assay

@@ -8,8 +8,7 @@ namespace assay {
 // Nothing if the spec has none of the triggers, or cannot run without them.
 std::optional<TestSpec> spec_avoiding(const TestSpec& spec, const Triggers& triggers);
 
-// Replaces what the cell avoids, and corrects what it promises. Its spec stays as it was written,
-// because that identifies the test case.
-void set_avoided(const Triggers& triggers, SuiteCell& cell);
+// Changes the spec of a run as it was written, and corrects what the run promises.
+void avoid(const Triggers& triggers, PlannedRun& run);
 
 }  // namespace assay

@@ -59,11 +59,6 @@ bool is_in_process(const TestSpec& spec) {
   return plan && plan->in_process;
 }
 
-std::string id_of(const ProfileCase& entry, int round) {
-  if (entry.control_for) return "control." + entry.name;
-  return round == 0 ? entry.name : entry.name + ".round" + std::to_string(round + 1);
-}
-
 // The least that plans a target at the request's location, without faults. Planning it tells what
 // is impossible there apart from mistakes in the profile.
 TestSpec minimal_spec(const CertifyRequest& request, const ProfileCase& entry,
@@ -109,17 +104,19 @@ bool names_fault(const TestSpec& spec, std::string_view kind) {
                      [&](const FaultSpec& f) { return f.kind == kind; });
 }
 
+std::string case_id(const ProfileCase& entry, int round) {
+  if (entry.control_for) return "control." + entry.name;
+  return round == 0 ? entry.name : entry.name + ".round" + std::to_string(round + 1);
+}
+
 TestSpec target_spec(const CertifyRequest& request) {
   ProfileCase entry;
   entry.spec.target = request.target;
   return minimal_spec(request, entry);
 }
 
-CaseFitter::CaseFitter(const CertifyRequest& request, int round)
-    : request_(request), round_(round) {}
-
-Result<CaseFitter> CaseFitter::make(const CertifyRequest& request, int round) {
-  CaseFitter fitter(request, round);
+Result<CaseFitter> CaseFitter::make(const CertifyRequest& request) {
+  CaseFitter fitter(request);
   if (auto examined = fitter.examine_target(); !examined) return examined.error();
   return fitter;
 }
@@ -234,7 +231,7 @@ std::string CaseFitter::obstacle_to(const std::string& fault, TestSpec minimal,
   return unavailable == request_.unavailable_faults.end() ? "" : unavailable->second;
 }
 
-Result<Fit> CaseFitter::fit(ProfileCase entry) const {
+Result<Fit> CaseFitter::fit(ProfileCase entry, int round) const {
   if (!entry.control_for) entry.spec.target = target_for(entry.spec.workload);
   Fit fit;
   ProfileCase sized = entry;
@@ -251,7 +248,7 @@ Result<Fit> CaseFitter::fit(ProfileCase entry) const {
   const auto has_faults = choose_faults(entry, claims, minimal, fit);
   if (!has_faults) return has_faults.error();
   if (!*has_faults) return fit;
-  auto spec = full_spec(entry, minimal);
+  auto spec = full_spec(entry, minimal, round);
   if (!spec) return spec.error();
   adapt_faults(*spec, fault_site(*served));
   if (const std::string why = obstacle_to_ext4(*spec, fault_site(*served)); !why.empty()) {
@@ -264,25 +261,24 @@ Result<Fit> CaseFitter::fit(ProfileCase entry) const {
     fit.dropped.push_back(ruled_out({ItemKind::kTestCase, entry.name}, plan->fill.obstacle));
     return fit;
   }
-  fit.cell = SuiteCell{.cell = {.id = id_of(entry, round_),
-                                .spec = *spec,
-                                .negative_control = entry.control_for.has_value()},
-                       .control_for = entry.control_for,
-                       .name = entry.name,
-                       .purpose = purpose_of(*plan),
-                       .duration = expected_duration(*plan),
-                       .has_own_rate = entry.spec.rate != request_.profile.defaults.rate};
+  fit.cell =
+      PlannedRun{.cell = {.id = case_id(entry, round),
+                          .spec = *spec,
+                          .negative_control = entry.control_for.has_value()},
+                 .control_for = entry.control_for,
+                 .name = entry.name,
+                 .purpose = purpose_of(*plan),
+                 .duration = expected_duration(*plan),
+                 .need = entry.required || entry.control_for ? Need::kRequired : Need::kOptional};
   if (entry.control_for) return fit;
   if (!spec->soak) fit.cell->items = planned_items(*plan);  // its history is only the last segment
-  fit.cell->variations = variations_of(*spec, *plan);
-  if (entry.runs_last || (!entry.regression_of.empty() && entry.regression_of != info_.name))
-    fit.cell->priority = CasePriority::kLast;
-  if (entry.required) fit.cell->priority = CasePriority::kRequired;
+  if (spec->soak) fit.cell->purpose.source = RunSource::kSoak;
+  fit.cell->written = std::make_shared<const ProfileCase>(entry);
   note_settings_beyond(claims, *fit.cell);
   for (const OptionRole role : plan->unmapped_roles)
     fit.dropped.push_back(unmapped_role(info_of(role).name));
   // Later rounds can be cut short, which would leave half a pair.
-  const bool paired = entry.each_token_kind && plan->load->guarded() && round_ == 0;
+  const bool paired = entry.each_token_kind && plan->load->guarded() && round == 0;
   fit.fitted = fitted_case(entry, request_.profile, *spec, *plan, paired);
   return fit;
 }
@@ -364,7 +360,7 @@ bool CaseFitter::has_nothing_to_test(const TestSpec& asked,
 }
 
 // The profile asks for these. What the user asks for with --set counts like any claim.
-void CaseFitter::note_settings_beyond(const Claims& claims, SuiteCell& cell) const {
+void CaseFitter::note_settings_beyond(const Claims& claims, PlannedRun& cell) const {
   const TestSpec& spec = cell.cell.spec;
   cell.claimed_settings = spec.set;
   for (const FaultSpec& fault : faults_in(spec)) {
@@ -388,7 +384,8 @@ void CaseFitter::adapt_faults(TestSpec& spec, const FaultSite& site) const {
   }
 }
 
-Result<TestSpec> CaseFitter::full_spec(const ProfileCase& entry, const TestSpec& minimal) const {
+Result<TestSpec> CaseFitter::full_spec(const ProfileCase& entry, const TestSpec& minimal,
+                                       int round) const {
   TestSpec spec = entry.spec;
   if (spec.workload != minimal.workload && !has_scripted_episodes(spec))
     spec.script = minimal.script;
@@ -414,7 +411,7 @@ Result<TestSpec> CaseFitter::full_spec(const ProfileCase& entry, const TestSpec&
                        obstacle_to(stalls).empty() &&
                        !request_.unavailable_faults.contains(std::string(stalls.kind()));
   // Seeds follow from names, so that adding a test case does not change the others.
-  spec.seed = Rng(request_.seed).stream(entry.name + "/" + std::to_string(round_)).next() >> 32;
+  spec.seed = Rng(request_.seed).stream(entry.name + "/" + std::to_string(round)).next() >> 32;
   if (!entry.control_for)
     for (const std::string& text : request_.requirements)
       if (auto set = set_option(spec, "require", text); !set) return set.error();
@@ -431,6 +428,10 @@ Result<TestSpec> CaseFitter::full_spec(const ProfileCase& entry, const TestSpec&
     spec.rate = rate_under(spec.rate, entry.spec.rate, request_.profile.defaults.rate);
   if (request_.timing.contains("fault-duration") || request_.timing.contains("nemesis-interval"))
     fit_time_to_faults(spec);
+  // Only paced faults have idle times, and a measurement must be of the load that was asked for.
+  if (faults_in(spec).empty() || spec.fault_duration || spec.nemesis_interval || spec.measure ||
+      !spec.require.empty() || request_.timing.contains("rate"))
+    spec.idle_rate = 0;
   return spec;
 }
 

@@ -17,8 +17,10 @@ namespace assay {
 std::vector<FaultSpec> faults_in(const TestSpec& spec);
 bool names_fault(const TestSpec& spec, std::string_view kind);
 
+std::string case_id(const ProfileCase& entry, int round);
+
 struct Fit {
-  std::optional<SuiteCell> cell;  // empty: nothing of the case can run
+  std::optional<PlannedRun> cell;  // empty: nothing of the case can run
   FittedCase fitted;
   std::vector<InventoryItem> dropped;  // what it asked for in vain
 };
@@ -26,9 +28,9 @@ struct Fit {
 class CaseFitter {
  public:
   // The request must outlive it. Errors are the user's input.
-  static Result<CaseFitter> make(const CertifyRequest& request, int round);
+  static Result<CaseFitter> make(const CertifyRequest& request);
 
-  Result<Fit> fit(ProfileCase entry) const;
+  Result<Fit> fit(ProfileCase entry, int round) const;
 
   const TargetInfo& info() const { return info_; }
   const Plan& plan() const { return plan_; }  // of any workload that runs, without faults
@@ -43,7 +45,7 @@ class CaseFitter {
   std::string obstacle_to(const Nemesis& fault) const;  // empty: there is none
 
  private:
-  CaseFitter(const CertifyRequest& request, int round);
+  explicit CaseFitter(const CertifyRequest& request) : request_(request) {}
 
   Result<void> examine_target();
   Result<void> plan_any_workload(const Target& target);
@@ -59,13 +61,12 @@ class CaseFitter {
                              Fit& fit) const;
   std::string obstacle_to_ext4(const TestSpec& spec, const FaultSite& site) const;
   bool has_nothing_to_test(const TestSpec& asked, const std::vector<FaultSpec>& left) const;
-  void note_settings_beyond(const Claims& claims, SuiteCell& cell) const;
+  void note_settings_beyond(const Claims& claims, PlannedRun& cell) const;
   void adapt_faults(TestSpec& spec, const FaultSite& site) const;
-  Result<TestSpec> full_spec(const ProfileCase& entry, const TestSpec& minimal) const;
+  Result<TestSpec> full_spec(const ProfileCase& entry, const TestSpec& minimal, int round) const;
   bool applies(const std::string& setting, const TestSpec& spec) const;
 
   const CertifyRequest& request_;
-  int round_;
   TargetInfo info_;
   TestSpec spec_;  // that plan_ was made from
   Plan plan_;

@@ -8,8 +8,7 @@
 #include "harness/plan/episodes.h"
 #include "harness/plan/items.h"
 #include "harness/suite/planning/allowed_gaps.h"
-#include "harness/suite/planning/packing.h"
-#include "harness/suite/planning/priorities.h"
+#include "harness/suite/planning/goals.h"
 #include "harness/suite/planning/take_inventory.h"
 #include "harness/suite/suite.h"
 #include "nemesis/selection.h"
@@ -19,30 +18,31 @@ namespace {
 
 class SuitePlanner {
  public:
-  SuitePlanner(const CertifyRequest& request, const CaseFitter& fitter)
-      : request_(request), profile_(request.profile), fitter_(fitter) {}
+  SuitePlanner(const CertifyRequest& request, const CaseFitter& fitter, int round)
+      : request_(request), profile_(request.profile), fitter_(fitter), round_(round) {}
 
-  Result<Suite> plan(int round) {
+  Result<Suite> plan() {
     suite_.obligations = obligations_of(fitter_.plan().header(), token_kinds());
     const std::vector<Testable> testables = take_inventory(fitter_, suite_.obligations);
     for (const Testable& one : testables) suite_.inventory.items.push_back(one.item);
     suite_.inventory.binding = profile_.cover.has_value();
     note_untestable_faults();
 
-    if (auto added = add_named_cases(round); !added) return added.error();
+    if (auto added = add_named_cases(); !added) return added.error();
     exclude_items_of_removed_cases();
     for (const Testable& one : testables)
       if (auto added = cover(one); !added) return added.error();
     note_uncovered_items();
     if (auto named = check_gap_names(request_.allow_untested, suite_.inventory); !named)
       return named.error();
-    if (round == 0 && needs_controls())
+    if (round_ == 0 && needs_controls())
       if (auto added = add_controls(); !added) return added.error();
     note_names(testables);
     if (auto kept = keep_chosen_cases(); !kept) return kept.error();
-    if (profile_.packs && !request_.no_pack && request_.cases.empty()) pack(round);
-    keep_shard();
     suite_.untestable.allowed = allowed_gaps(request_, suite_.inventory);
+    note_needs();
+    if (profile_.cover) note_draw_space();
+    keep_shard();
     return std::move(suite_);
   }
 
@@ -61,17 +61,16 @@ class SuitePlanner {
   }
 
   void note_names(const std::vector<Testable>& testables) {
-    for (const SuiteCell& cell : suite_.cells) suite_.case_names.push_back(cell.cell.id);
+    for (const PlannedRun& cell : suite_.cells) suite_.case_names.push_back(cell.cell.id);
     for (const Nemesis* fault : fitter_.faults()) suite_.fault_names.emplace_back(fault->kind());
-    std::vector<std::string> cases, stores{fitter_.info().name};
-    for (const SuiteCell& cell : suite_.cells) cases.push_back(cell.name);
+    std::vector<std::string> cases;
+    for (const PlannedRun& cell : suite_.cells) cases.push_back(cell.name);
     for (const Fit& one : removed_)
       if (one.cell) cases.push_back(one.cell->name);
     for (const ProfileCase& entry : expanded(profile_.cases)) cases.push_back(entry.name);
     for (const Testable& one : testables)
       if (one.recipe) cases.push_back(kGeneratedPrefix + one.recipe->name);
     for (const std::string& fault : suite_.fault_names) cases.push_back(kGeneratedPrefix + fault);
-    for (const TargetInfo& info : all_targets()) stores.push_back(info.name);
 
     std::vector<std::string>& warnings = suite_.warnings = fitter_.info().warnings;
     warnings.insert(warnings.end(), profile_.warnings.begin(), profile_.warnings.end());
@@ -80,9 +79,6 @@ class SuitePlanner {
         warnings.push_back(unmatched_name("without", name, "test case", cases));
     if (const auto named = check_gap_names(profile_.allow_untested, suite_.inventory); !named)
       warnings.push_back(profile_.name + ": " + named.error().message);
-    for (const ProfileCase& entry : profile_.cases)
-      if (!entry.regression_of.empty() && std::ranges::count(stores, entry.regression_of) == 0)
-        warnings.push_back(unmatched_name("regression_of", entry.regression_of, "store", stores));
   }
 
   void note_untestable_faults() {
@@ -237,7 +233,7 @@ class SuitePlanner {
   }
 
   Result<Fit> fit(const ProfileCase& entry) const {
-    auto fitted = fitter_.fit(entry);
+    auto fitted = fitter_.fit(entry, round_);
     if (fitted) return fitted;
     return Error{
         fmt::format("{}: test case {}: {}", profile_.name, entry.name, fitted.error().message),
@@ -260,15 +256,10 @@ class SuitePlanner {
     return {};
   }
 
-  Result<void> add_named_cases(int round) {
+  Result<void> add_named_cases() {
     std::vector<ProfileCase> cases = expanded(profile_.cases);
     std::erase_if(cases,
-                  [round](const ProfileCase& entry) { return round > 0 && entry.spec.soak; });
-    for (ProfileCase& entry : cases)
-      if (TestSpec& spec = entry.spec; round > 0 && profile_.later_episodes &&
-                                       spec.episodes.empty() && spec.script.is_null() &&
-                                       faults_in(spec).size() > 1)
-        spec.episodes = {kAnyFault};
+                  [this](const ProfileCase& entry) { return round_ > 0 && entry.spec.soak; });
     if (const std::string& own = fitter_.info().workload; !own.empty()) {
       cases.push_back({.name = "own." + own, .spec = profile_.defaults});
       cases.back().spec.workload = own;
@@ -321,7 +312,7 @@ class SuitePlanner {
   }
 
   // No generated case brings back a workload that the user has removed.
-  std::string why_removed(const SuiteCell& cell) {
+  std::string why_removed(const PlannedRun& cell) {
     if (profile_.without_generated.contains(cell.name))
       return "the profile is without " + cell.name;
     for (const ItemId& id : cell.items)
@@ -339,8 +330,7 @@ class SuitePlanner {
       entry.fallback = fitter_.basic_workload_name();
     entry.spec.nemesis = recipe.faults;
     std::erase_if(*entry.spec.nemesis, [this](const FaultSpec& fault) {
-      const InventoryItem* one = suite_.inventory.find({ItemKind::kFault, fault.kind});
-      if (one == nullptr) one = suite_.inventory.find({ItemKind::kAction, fault.kind});
+      const InventoryItem* one = find_fault_item(fault.kind);
       return one != nullptr && one->is_ruled_out();
     });
 
@@ -359,7 +349,7 @@ class SuitePlanner {
     if (obligation == suite_.obligations.guarantees.end()) return covered_.contains(item.id);
     bool is_checked = false;
     std::set<FaultEffect> faults;
-    for (const SuiteCell& cell : suite_.cells) {
+    for (const PlannedRun& cell : suite_.cells) {
       if (std::ranges::find_first_of(cell.purpose.checks, obligation->checks) ==
           cell.purpose.checks.end())
         continue;
@@ -381,7 +371,7 @@ class SuitePlanner {
     if (!made) return made.error();
     const bool helps = made->cell &&
                        (testable.item.is_guarantee() || made->cell->items.contains(id)) &&
-                       std::ranges::count(suite_.cells, made->cell->name, &SuiteCell::name) == 0;
+                       std::ranges::count(suite_.cells, made->cell->name, &PlannedRun::name) == 0;
     const std::string why =
         helps ? why_removed(*made->cell) : "the profile or the options rule it out";
     if (!why.empty()) {
@@ -393,7 +383,7 @@ class SuitePlanner {
     }
     if (testable.item.declared || testable.recipe->always ||
         !made->cell->cell.spec.episodes.empty())
-      made->cell->priority = CasePriority::kRequired;
+      made->cell->need = Need::kRequired;
     add(*made->cell, false);
     covered_.merge(made->cell->items);
     return {};
@@ -429,19 +419,20 @@ class SuitePlanner {
     return {};
   }
 
-  void add(SuiteCell cell, bool paired) {
+  void add(PlannedRun cell, bool paired) {
     const auto& kinds = suite_.obligations.token_kinds;
     if (!kinds.empty() && !cell.control_for) cell.token_kind = kinds.front();
     suite_.cells.push_back(cell);
     for (size_t i = 1; paired && i < kinds.size(); ++i) {
-      SuiteCell& twin = suite_.cells.emplace_back(cell);
+      PlannedRun& twin = suite_.cells.emplace_back(cell);
       twin.cell.id += "." + kinds[i];
+      twin.written.reset();
       twin.cell.spec.set[token_option()] = twin.claimed_settings[token_option()] = twin.token_kind =
           kinds[i];
     }
   }
 
-  void keep_only(std::vector<SuiteCell> cells, const char* why) {
+  void keep_only(std::vector<PlannedRun> cells, const char* why) {
     const ItemSet before = planned_items(suite_);
     suite_.cells = std::move(cells);
     const ItemSet after = planned_items(suite_);
@@ -452,47 +443,100 @@ class SuitePlanner {
   Result<void> keep_chosen_cases() {
     const std::vector<std::string>& chosen = request_.cases;
     if (chosen.empty()) return {};
-    std::vector<SuiteCell> kept = suite_.cells;
-    std::erase_if(kept, [&](const SuiteCell& cell) {
+    std::vector<PlannedRun> kept = suite_.cells;
+    std::erase_if(kept, [&](const PlannedRun& cell) {
       return cell.control_for || std::ranges::count(chosen, cell.name) == 0;
     });
     keep_only(std::move(kept), "by --case");
     for (const std::string& name : chosen)
-      if (name.starts_with(kPackPrefix))
-        return input_error(
-            fmt::format("--case: expected a test case, found the pack {:?}; --plan -v lists the "
-                        "cases that it is for",
-                        name));
-      else if (std::ranges::count(suite_.cells, name, &SuiteCell::name) == 0)
+      if (std::ranges::count(suite_.cells, name, &PlannedRun::name) == 0)
         return input_error(fmt::format(
             "--case: expected a test case that --plan -v lists, found {:?}; the nearest is {:?}",
             name, nearest_name(name, suite_.case_names)));
     return {};
   }
 
-  // Whatever limits the time, the required cases go first.
-  void pack(int round) {
-    std::set<size_t> all;
-    while (round == 0 && all.size() < suite_.cells.size()) all.insert(all.size());
-    suite_.cells =
-        packed_cells(suite_.cells, required_cases(suite_, all, {}, {}), request_.unpacked, fitter_);
-    for (const SuiteCell& cell : suite_.cells)
-      if (cell.is_pack()) suite_.case_names.push_back(cell.cell.id);
+  // Only a profile that aims at a time may leave test cases to the search.
+  void note_needs() {
+    const bool lists_all = !profile_.target_time || !request_.cases.empty();
+    for (PlannedRun& run : suite_.cells)
+      if (run.cell.spec.soak || (lists_all && run.need == Need::kOptional))
+        run.need = Need::kListed;
+    require_goals(suite_);
   }
 
-  void keep_shard() {
-    std::vector<SuiteCell> kept;
-    int run = -1;
-    for (const SuiteCell& cell : suite_.cells) {
-      run += cell.runs_beside.empty();
-      if (run % request_.shards == request_.shard - 1) kept.push_back(cell);
+  // Some workloads are wrong by design, so only the profile's are drawn. Each weighs as much as the
+  // operations that it has and few others do, and the one of "cover" half as much as all of them.
+  std::vector<std::string> workloads_to_draw() const {
+    constexpr size_t kWeightOfAnOperation = 6;
+    std::map<std::string, ItemSet> operations;
+    for (const PlannedRun& run : suite_.cells) {
+      const TestSpec& spec = run.cell.spec;
+      if (run.control_for || !spec.script.is_null() || spec.target != request_.target) continue;
+      ItemSet& own = operations[spec.workload];
+      for (const ItemId& id : run.items)
+        if (id.kind == ItemKind::kOperation && !spec.fill) own.insert(id);
     }
+    std::map<ItemId, size_t> senders;
+    for (const auto& [workload, ids] : operations)
+      for (const ItemId& id : ids) ++senders[id];
+    std::vector<std::string> names;
+    for (const auto& [workload, ids] : operations) {
+      names.push_back(workload);
+      for (const ItemId& id : ids)
+        names.insert(names.end(), kWeightOfAnOperation / senders[id], workload);
+    }
+    for (const std::string& usual : {profile_.cover->spec.workload, fitter_.basic_workload_name()})
+      if (operations.contains(usual)) {
+        names.insert(names.end(), names.size() / 2, usual);
+        break;
+      }
+    return names;
+  }
+
+  void note_draw_space() {
+    std::vector<FaultSpec> faults = fitter_.possible_faults();
+    std::erase_if(faults, [this](const FaultSpec& fault) {
+      const InventoryItem* one = find_fault_item(fault.kind);
+      return is_unwanted(fault.kind) || (one != nullptr && one->is_ruled_out());
+    });
+    DrawSpace& space = suite_.draw_space = draw_space(fitter_.plan(), fitter_.info(), faults);
+    space.workloads = workloads_to_draw();
+    // The sizes that the profile tests, as often as it does.
+    for (const PlannedRun& run : suite_.cells)
+      if (!run.control_for && run.cell.spec.nodes) space.nodes.push_back(*run.cell.spec.nodes);
+    const Daemons* daemons = fitter_.plan().target->daemons();
+    if (daemons != nullptr && daemons->nodes_min() && !request_.nodes)
+      space.nodes.insert(space.nodes.end(), space.nodes.size() / 4, *daemons->nodes_min());
+  }
+
+  InventoryItem* find_fault_item(const std::string& kind) {
+    InventoryItem* one = suite_.inventory.find({ItemKind::kFault, kind});
+    return one != nullptr ? one : suite_.inventory.find({ItemKind::kAction, kind});
+  }
+
+  static std::string deal_name(const PlannedRun& run) {
+    return run.control_for ? run.cell.id : run.name;
+  }
+
+  // The required cases are dealt out first, so that each shard gets its share of them. Those that
+  // differ only in their kind of token stay together.
+  void keep_shard() {
+    std::map<std::string, int> shards;  // by name
+    for (const Need need : {Need::kRequired, Need::kListed, Need::kOptional})
+      for (const PlannedRun& run : suite_.cells)
+        if (run.need == need)
+          shards.emplace(deal_name(run), static_cast<int>(shards.size()) % request_.shards + 1);
+    std::vector<PlannedRun> kept = suite_.cells;
+    std::erase_if(
+        kept, [&](const PlannedRun& run) { return shards.at(deal_name(run)) != request_.shard; });
     keep_only(std::move(kept), "by --shard");
   }
 
   const CertifyRequest& request_;
   const Profile& profile_;
   const CaseFitter& fitter_;
+  const int round_;
   ItemSet covered_;                     // needs no generated case
   std::vector<InventoryItem> dropped_;  // by the named cases
   std::vector<Fit> removed_;            // by the user
@@ -503,22 +547,23 @@ class SuitePlanner {
 
 ItemSet planned_items(const Suite& suite) {
   ItemSet items;
-  for (const SuiteCell& cell : suite.cells) items.insert(cell.items.begin(), cell.items.end());
+  for (const PlannedRun& cell : suite.cells) items.insert(cell.items.begin(), cell.items.end());
   return items;
 }
 
-std::string size_text(const Suite& suite) {
-  size_t cases = 0;
-  for (const SuiteCell& cell : suite.cells) cases += std::max<size_t>(1, cell.members.size());
-  const size_t runs = std::ranges::count(suite.cells, "", &SuiteCell::runs_beside);
-  return counted(cases, "test case", "test cases") +
-         (runs == cases ? "" : " in " + counted(runs, "run", "runs"));
+void lengthen(PlannedRun& run, int factor) {
+  lengthen(run.cell.spec, factor);
+  run.duration = run.duration * factor;
+}
+
+Result<Suite> make_suite(const CertifyRequest& request, const CaseFitter& fitter, int round) {
+  return SuitePlanner(request, fitter, round).plan();
 }
 
 Result<Suite> make_suite(const CertifyRequest& request, int round) {
-  const auto fitter = CaseFitter::make(request, round);
+  const auto fitter = CaseFitter::make(request);
   if (!fitter) return fitter.error();
-  return SuitePlanner(request, *fitter).plan(round);
+  return make_suite(request, *fitter, round);
 }
 
 }  // namespace assay

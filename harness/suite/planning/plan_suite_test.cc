@@ -6,7 +6,6 @@
 
 #include "checkers/base/formatting.h"
 #include "harness/suite/certify/certify.h"
-#include "harness/suite/planning/priorities.h"
 #include "harness/suite/recording/records.h"
 #include "harness/testing/testing_redis.h"
 #include "nemesis/nemesis.h"
@@ -44,10 +43,9 @@ class PlanSuiteTest : public ::testing::Test {
   }
 
   static std::set<std::string> required_names(const Suite& suite) {
-    const std::vector<size_t> all = cases_by_value(suite);
     std::set<std::string> names;
-    for (const size_t index : required_cases(suite, {all.begin(), all.end()}, {}, {}))
-      names.insert(suite.cells[index].name);
+    for (const PlannedRun& run : suite.cells)
+      if (run.need == Need::kRequired) names.insert(run.name);
     return names;
   }
 
@@ -61,7 +59,7 @@ class PlanSuiteTest : public ::testing::Test {
   const std::string membership_ =
       R"(, "membership": {"list": ["true"], "remove": ["true", "{member:{node}}"], "add": ["true"]})";
   TempFolder folder_;
-  CertifyRequest request_{.target = "raft", .no_pack = true};
+  CertifyRequest request_{.target = "raft"};
 };
 
 TEST_F(PlanSuiteTest, ClaimsDecideTheFaults) {
@@ -204,11 +202,7 @@ TEST_F(PlanSuiteTest, EveryKindOfStoreCanReachValid) {
       quick_plan(R"("nodes_max": 1, "ops": ["read", "write", "cas", "delete", "list-txn"],
       "claims": {"read": "linearizable", "isolation": "serializable", "durable": "sync"})");
   std::map<std::string, int> cases;  // by workload
-  std::vector<SuiteCell> unpacked;
-  for (const SuiteCell& cell : sql.cells)
-    std::ranges::copy(cell.is_pack() ? cell.members : std::vector{cell},
-                      std::back_inserter(unpacked));
-  for (const SuiteCell& cell : unpacked) {
+  for (const PlannedRun& cell : sql.cells) {
     if (cell.control_for) continue;
     cases[cell.cell.spec.workload] += !cell.name.ends_with(".plain") && !cell.cell.spec.fill;
     EXPECT_EQ(blank_record(cell).faults == "none",
@@ -299,7 +293,7 @@ TEST_F(PlanSuiteTest, ReleaseAndNightlyUseEveryPossibleFault) {
     ASSERT_TRUE(suite.ok()) << suite.error().message;
     std::set<std::string> unused{"defrag"};
     for (const Nemesis* nemesis : all_nemeses()) unused.emplace(nemesis->kind());
-    for (const SuiteCell& cell : suite->cells)
+    for (const PlannedRun& cell : suite->cells)
       for (const FaultSpec& fault : cell.cell.spec.nemesis.value_or(std::vector<FaultSpec>{}))
         unused.erase(fault.kind);
     // The description allows neither clock skew nor membership changes, stall needs
@@ -317,7 +311,7 @@ TEST_F(PlanSuiteTest, AnUpgradeSettingAddsATestCaseAndAWrongOneIsRefused) {
   const auto suite = make_suite(request_, 0);
   ASSERT_TRUE(suite.ok()) << suite.error().message;
   std::vector<std::string> upgrading;
-  for (const SuiteCell& cell : suite->cells)
+  for (const PlannedRun& cell : suite->cells)
     if (cell.cell.spec.set.contains("upgrade.program")) upgrading.push_back(cell.cell.id);
   EXPECT_THAT(upgrading,
               testing::IsSupersetOf({"fault.upgrade", "cover.upgrade", "fault-pairs.upgrade"}));
@@ -326,14 +320,11 @@ TEST_F(PlanSuiteTest, AnUpgradeSettingAddsATestCaseAndAWrongOneIsRefused) {
   EXPECT_FALSE(make_suite(request_, 0).ok());
 }
 
-TEST_F(PlanSuiteTest, NightlyAddsEpisodesAfterItsFirstRoundAndFixedTimingHasNoPairs) {
+TEST_F(PlanSuiteTest, FixedTimingHasNoPairs) {
   request_.profile = *load_profile("nightly");
   request_.target = "raft";
   request_.cases = {"crashes", "fault-pairs.kill"};
-  EXPECT_THAT(make_suite(request_, 0)->cells.at(0).cell.spec.episodes, testing::IsEmpty());
-  const auto later = make_suite(request_, 1);
-  EXPECT_THAT(later->cells.at(0).cell.spec.episodes, ElementsAre("all"));
-  EXPECT_THAT(later->cells.at(1).cell.spec.episodes, ElementsAre("kill+all"));
+  EXPECT_THAT(make_suite(request_, 0)->cells.at(1).cell.spec.episodes, ElementsAre("kill+all"));
   request_.timing["fault-duration"] = "2s";
   EXPECT_THAT(make_suite(request_, 0).error().message, testing::HasSubstr("fault-pairs.kill"));
 }
@@ -343,22 +334,13 @@ TEST_F(PlanSuiteTest, QuickRequiresEachActionAndTheSequencesOfPlainReads) {
   EXPECT_THAT(required_names(plan_store(rich_store_ + membership_)),
               testing::IsSupersetOf({"cover.backup", "cover.backup+power-loss", "cover.clock",
                                      "cover.restart", "cover.restart+power-loss", "cover.upgrade",
-                                     "cover.paused-leader-resumes", "cover.membership",
-                                     "failovers.plain", "workload.own"}));
+                                     "cover.paused-leader-resumes", "cover.membership", "membership"}));
 }
 
-TEST_F(PlanSuiteTest, EachShardGetsACaseThatIsRepeatedIfItMissesAnItem) {
+TEST_F(PlanSuiteTest, EachShardOfAStoreGetsACase) {
   const Suite suite =
       plan_store(rich_store_ + R"(, "groups": {"s": {"nodes": 3, "shards": 2, "clients": true}})");
   EXPECT_THAT(required_names(suite), testing::IsSupersetOf({"cover.group.s1", "cover.group.s2"}));
-  const SuiteCell& cell = *std::ranges::find(suite.cells, "cover.group.s2", &SuiteCell::name);
-  CertificateCell record = best_record(cell);
-  ASSERT_EQ(record.evidence.exercised.erase(item::place_at_crash_points("s2")), 1U);
-  Ledger records;
-  records.add(record);
-  EXPECT_TRUE(is_last_chance(suite, cell, records));
-  records.add(best_record(cell));
-  EXPECT_FALSE(is_last_chance(suite, cell, records));
 }
 
 TEST_F(PlanSuiteTest, WhatAProfileIsWithoutIsNamedAndDoesNotComeBack) {
@@ -367,9 +349,11 @@ TEST_F(PlanSuiteTest, WhatAProfileIsWithoutIsNamedAndDoesNotComeBack) {
   const Suite suite = plan_store(rich_store_ + membership_,
                                  fmt::format(R"({{"extends": "{}", "without": ["cover.backup"]}})",
                                              std::string(folder_ / "base.json")));
-  for (const SuiteCell& cell : suite.cells)
+  for (const PlannedRun& cell : suite.cells)
     EXPECT_THAT(blank_record(cell).faults,
                 testing::Not(testing::ContainsRegex("membership|backup")));
+  for (const DrawSpace::Fault& fault : suite.draw_space.faults)
+    EXPECT_THAT(fault.spec.kind, testing::Not(testing::ContainsRegex("membership|backup")));
   const Conclusion best = best_conclusion(request_, suite);
   EXPECT_EQ(best.verdict, Status::kValid);
   EXPECT_THAT(best.reason, testing::HasSubstr("untested: action backup and action membership"));
@@ -400,32 +384,36 @@ TEST_F(PlanSuiteTest, ACaseCanNameAnOwnWorkloadButNoUnknownOne) {
 TEST_F(PlanSuiteTest, AClusterThatRunsAlreadyGetsNoFault) {
   Suite suite = plan_store(
       R"("endpoints": "127.0.0.1:1", "ops": ["read", "write"], "claims": {"read": "stale", "durable": "sync"})");
-  for (const SuiteCell& cell : suite.cells)
+  for (const PlannedRun& cell : suite.cells)
     EXPECT_TRUE(cell.control_for || cell.purpose.faults.empty()) << cell.name;
   EXPECT_TRUE(
       suite.inventory.declared(ItemStatus::kImpossible).contains({ItemKind::kAction, "restart"}));
 }
 
-TEST_F(PlanSuiteTest, ARegressionCaseComesLastForOtherStores) {
-  const auto first = [&](const std::string& store) {
-    return cases_by_value(
-               *plan(R"({"name": "a", "regression_of": ")" + store + R"("}, {"name": "b"})"))
-        .front();
-  };
-  EXPECT_EQ(first("raft"), 0U);
-  EXPECT_EQ(first("etcd"), 1U);
+TEST_F(PlanSuiteTest, AGoalRequiresTheShortestCaseThatServesIt) {
+  const auto suite = plan(R"({"name": "long", "nemesis": "kill", "time_limit": "60s"},
+      {"name": "short", "nemesis": "kill", "time_limit": "5s"},
+      {"name": "pause", "nemesis": "pause", "time_limit": "90s"})");
+  EXPECT_THAT(required_names(*suite), ElementsAre("pause", "short"));
 }
 
-TEST_F(PlanSuiteTest, ACaseThatRunsLastFollowsEvenARepeat) {
-  const auto suite = plan(R"({"name": "a", "nemesis": "pause", "runs_last": true},
-              {"name": "b", "nemesis": "kill"}, {"name": "c", "nemesis": "kill"})");
-  EXPECT_EQ(cases_by_value(*suite), (std::vector<size_t>{1, 2, 0}));
+TEST_F(PlanSuiteTest, ShardsShareTheChecklistEvenly) {
+  request_.profile = *load_profile("quick");
+  const std::set<std::string> whole = required_names(*make_suite(request_, 0));
+  std::multiset<std::string> dealt;
+  for (request_.shards = 3; request_.shard <= 3; ++request_.shard) {
+    const std::set<std::string> part = required_names(*make_suite(request_, 0));
+    EXPECT_LE(part.size(), whole.size() / 3 + 1);
+    dealt.insert(part.begin(), part.end());
+  }
+  EXPECT_THAT(dealt, testing::ElementsAreArray(whole));
 }
 
-TEST_F(PlanSuiteTest, ALoadWithoutFaultsIsNoRepeat) {
-  const auto suite = plan(R"({"name": "a", "nemesis": "kill"}, {"name": "b", "nemesis": "kill"},
-                             {"name": "c", "nemesis": "none"})");
-  EXPECT_EQ(cases_by_value(*suite), (std::vector<size_t>{0, 2, 1}));
+TEST_F(PlanSuiteTest, AStoredProfileLosesItsRetiredFieldsWithAWarning) {
+  request_.profile = *parse_profile(R"({"pack": true, "later_episodes": true,
+      "cases": [{"name": "a", "runs_last": true, "regression_of": "etcd"}]})", "p.json");
+  EXPECT_THAT(make_suite(request_, 0)->warnings,
+              testing::AllOf(testing::SizeIs(4), testing::Each(testing::EndsWith("remove it"))));
 }
 
 }  // namespace

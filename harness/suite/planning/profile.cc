@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <climits>
 #include <filesystem>
 #include <set>
 #include <sstream>
@@ -32,16 +31,14 @@ constexpr std::string_view kProfileSchema = R"json({
     "description": {"type": "string"},
     "extends": {"type": "string", "title": "a built-in profile, or a file relative to this one"},
     "without": {"type": "array", "items": {"type": "string"}, "title": "cases and negative controls that are not inherited, and generated cases that are not wanted"},
-    "cover": {"type": "object", "title": "generates cases for all that the target declares and no case tests; fields of a run file and a fallback for them"},
+    "cover": {"type": "object", "title": "generates cases for all that the target declares and no case tests, and lets the search draw runs; fields of a run file and a fallback for them"},
     "removed": {"type": "array", "title": "in a certificate's copy: the cases that `without` took out",
                 "items": {"type": "object", "required": ["name"], "properties": {"name": {"type": "string"}}}},
     "jobs_per_core": {"type": "number", "title": "the most concurrent runs per CPU core (default 1)"},
-    "pack": {"type": "boolean", "title": "let test cases share clusters and faults"},
-    "later_episodes": {"type": "boolean", "title": "after the first round, add generated scenarios to every case"},
     "rounds": {"type": "integer", "minimum": 1, "maximum": 1000000,
-               "title": "default 1, or unlimited with time_budget"},
-    "time_budget": {"type": "string", "title": "such as 40m; the first round always completes"},
-    "target_time": {"type": "string", "title": "such as 5m; only the test cases that a guarantee needs may end later"},
+               "title": "the most turns of a test case; default 1, or as many as fit into the time"},
+    "time_budget": {"type": "string", "title": "such as 40m; every case runs, and the search gets the rest of this time"},
+    "target_time": {"type": "string", "title": "such as 5m; the checklist runs whole, and the other cases are part of the search"},
     "allow_untested": {"type": "string", "title": "as --allow-untested, such as power-loss"},
     "defaults": {"type": "object", "title": "fields of a run file (`assay schema spec`) for every case"},
     "cases": {"type": "array", "title": "required unless the profile extends another", "items": {
@@ -53,13 +50,11 @@ constexpr std::string_view kProfileSchema = R"json({
         "description": {"type": "string"},
         "fallback": {"type": "string", "title": "used if the target cannot serve the workload"},
         "with_transactions": {"type": "string", "title": "the workload for a target that has its own transactions"},
-        "regression_of": {"type": "string", "title": "the store whose published bug it was written for; other stores run it last"},
-        "required": {"type": "boolean", "title": "run it also where time is short"},
+        "required": {"type": "boolean", "title": "put it on the checklist"},
         "with_actions": {"type": "boolean", "title": "add the actions that can be repeated to its faults"},
         "soak_percent": {"type": "integer", "minimum": 1, "maximum": 100, "title": "make it a soak of this share of the time budget, unless it has a soak of its own"},
         "repetitions": {"type": "integer", "minimum": 1, "title": "`compare` runs it only so often, unless --repetitions is given"},
         "fewest_nodes": {"type": "boolean", "title": "if the target states nodes_min, use that size and require the case"},
-        "runs_last": {"type": "boolean", "title": "where time is short, run it after all other cases"},
         "each_token_kind": {"type": "boolean", "title": "repeat with each kind of token"},
         "each_listed_workload": {"type": "boolean", "title": "repeat for each of the description's workloads"},
         "if_listed": {"type": "boolean", "title": "skip the case where the target does not list its workload, instead of refusing the profile"},
@@ -112,8 +107,9 @@ class ProfileReader {
   }
 
   Result<Profile> read() {
-    const auto json = parse_config(profile_.text, file_);
+    auto json = parse_config(profile_.text, file_);
     if (!json) return json.error();
+    *json = without_retired_fields(*json, profile_.name, profile_.warnings);
     auto done = validate(*json, kProfileSchema, profile_.text, file_);
     if (done) done = read_limits(*json);
     if (done) done = read_members((*json)["defaults"], {"defaults"}, {}, profile_.defaults);
@@ -128,15 +124,11 @@ class ProfileReader {
                         "each_listed_workload",
                         "each_fault",
                         "each_action",
-                        "regression_of",
-                        "runs_last",
                         "required",
                         "with_actions",
                         "fewest_nodes",
                         "soak_percent",
                         "repetitions"};
-    profile_.packs = json->bool_or("pack", false);
-    profile_.later_episodes = json->bool_or("later_episodes", false);
     if (done) done = read_cases(*json, "removed", of_case, profile_.removed_cases);
     if (done) done = read_cases(*json, "cases", of_case, profile_.cases);
     if (done) done = read_cover(*json);
@@ -197,6 +189,7 @@ class ProfileReader {
         ProfileReader(pretty_json(merge_profiles(*base_json, json, author)), file_).read();
     if (merged && author == Author::kUser) {
       merged->warnings = base->warnings;
+      std::ranges::copy(profile_.warnings, std::back_inserter(merged->warnings));
       warn_of_new_cases(json, {inherited.begin(), inherited.end()}, merged->warnings);
     }
     if (merged)
@@ -250,7 +243,7 @@ class ProfileReader {
       *member = *time;
     }
     profile_.allow_untested = names_in_list(std::string(json.text_or("allow_untested", "")));
-    profile_.rounds = static_cast<int>(json.int_or("rounds", profile_.time_budget ? INT_MAX : 1));
+    if (json["rounds"].is_int()) profile_.rounds = static_cast<int>(json["rounds"].as_int());
     return {};
   }
 
@@ -303,10 +296,8 @@ class ProfileReader {
                         .needs_first_fault = item.bool_or("needs_first_fault", false),
                         .each_listed_workload = item.bool_or("each_listed_workload", false),
                         .control_for = parse_guarantee(item.text_or("clause", "")),
-                        .regression_of = std::string(item.text_or("regression_of", "")),
                         .each_fault = item.bool_or("each_fault", false),
                         .each_action = item.bool_or("each_action", false),
-                        .runs_last = item.bool_or("runs_last", false),
                         .required = item.bool_or("required", false),
                         .with_actions = item.bool_or("with_actions", false),
                         .fewest_nodes = item.bool_or("fewest_nodes", false),

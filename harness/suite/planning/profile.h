@@ -22,12 +22,10 @@ struct ProfileCase {
   bool needs_first_fault = false;        // else it runs with the faults that are possible
   bool each_listed_workload = false;     // one test case per Target::workloads
   std::optional<Guarantee> control_for;  // of a negative control: what it must violate
-  std::string regression_of;             // the store whose published bug it was written for
   // One test case for each, which kEachFault in its episodes then names.
   bool each_fault = false;  // together with all other faults
   bool each_action = false;
-  bool runs_last = false;     // where time is short
-  bool required = false;      // also there
+  bool required = false;      // on the checklist, whatever the time
   bool with_actions = false;  // one test case, with all that can be repeated
   bool fewest_nodes = false;  // Daemons::nodes_min(), if there is one
   int64_t soak_percent = 0;   // of the time budget
@@ -47,19 +45,20 @@ struct Profile {
   std::vector<ProfileCase> negative_controls;
   std::set<std::string> allow_untested;  // as --allow-untested
   double jobs_per_core = 1;
-  int rounds = 1;                    // at most
-  std::optional<Nanos> time_budget;  // limits the rounds after the first
-  std::optional<Nanos> target_time;  // only required test cases may end later
-  // What generated test cases start from. Without it, a profile runs only its own cases.
+  std::optional<int> rounds;         // the most turns of a test case
+  std::optional<Nanos> time_budget;  // the search goes on for so long
+  std::optional<Nanos>
+      target_time;  // likewise, and cases that no goal needs are part of the search
+  // What generated cases and draws start from. Without it, a profile runs only its own cases.
   std::optional<ProfileCase> cover;
   // By the user's "without". What only they would test is excluded, and not generated again.
   std::vector<ProfileCase> removed_cases;
   std::set<std::string> without_generated;
   // The workloads that it names and Assay lacks, each with the error if the target lacks it too.
   std::map<std::string, Error> own_workloads;
-  bool packs = false;                 // its test cases share clusters
-  bool later_episodes = false;        // after the first round, the faults of every case also meet
   std::vector<std::string> warnings;  // of names that match nothing
+
+  Nanos time() const { return target_time.value_or(time_budget.value_or(Nanos{})); }
 };
 
 // A built-in profile by name, or a file (anything with a slash or ending in ".json").

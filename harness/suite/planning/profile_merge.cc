@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "checkers/base/formatting.h"
 #include "harness/suite/planning/profile.h"
 #include "results/files/json_lists.h"
 
@@ -72,6 +73,31 @@ Value merge_profiles(const Value& base, const Value& extension, Author author) {
   for (auto& [name, value] : members)
     if (name.text() == "cases" || name.text() == "negative_controls")
       value = merged_cases(base, extension, name.text());
+  return Value::object(std::move(members));
+}
+
+Value without_retired_fields(const Value& profile, const std::string& name,
+                             std::vector<std::string>& warnings) {
+  std::set<std::string_view> found;
+  const auto without = [&](const Value& object, const std::set<std::string_view>& retired) {
+    if (!object.is_object()) return object;
+    Value::Object members = object.as_object();
+    std::erase_if(members, [&](const auto& member) {
+      if (!retired.contains(member.first.text())) return false;
+      found.insert(member.first.text());
+      return true;
+    });
+    return Value::object(std::move(members));
+  };
+  if (!profile.is_object()) return profile;
+  Value::Object members = without(profile, {"pack", "later_episodes"}).as_object();
+  for (auto& [list, cases] : members)
+    if ((list.text() == "cases" || list.text() == "removed") && cases.is_array())
+      cases = list_to_value(cases.as_array(), [&](const Value& one) {
+        return without(one, {"regression_of", "runs_last"});
+      });
+  for (const std::string_view field : found)
+    warnings.push_back(fmt::format("{}: {:?} has no effect any more; remove it", name, field));
   return Value::object(std::move(members));
 }
 

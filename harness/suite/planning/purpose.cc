@@ -6,6 +6,7 @@
 #include "checkers/base/option_role.h"
 #include "checkers/claims/claims.h"
 #include "checkers/history/vocabulary.h"
+#include "harness/plan/capabilities.h"
 #include "harness/plan/episodes.h"
 #include "harness/plan/items.h"
 #include "results/files/json_lists.h"
@@ -17,7 +18,7 @@ bool can_omit(const Workload& workload, std::string_view operation) {
 }
 
 RunPurpose purpose_of(const Plan& plan) {
-  RunPurpose purpose;
+  RunPurpose purpose{.is_traced = is_traced(plan)};
   const Claims claims = plan.target->claims();
   for (const PlannedFault& fault : plan.faults)
     if (!plan.spec.soak && has_goal(plan, GoalKind::kAlone, *fault.nemesis))
@@ -47,16 +48,6 @@ RunPurpose purpose_of(const Plan& plan) {
   if (checks.contains("revisions")) checks.insert("revisions/tokens");
   if (plan.own_workload) checks.insert(workload_check(plan.spec.workload));
   return purpose;
-}
-
-std::set<std::string> variations_of(const TestSpec& asked, const Plan& plan) {
-  std::set<std::string> variations{
-      fmt::format("nodes {} {}", plan.layout.nodes.size(), asked.all_partitions)};
-  for (const auto& [name, value] : asked.set) variations.insert(fmt::format("{}={}", name, value));
-  for (const std::string& pair : asked.episodes)
-    variations.insert(fmt::format("episodes {} {}", pair, asked.workload));
-  if (plan.faults.empty()) variations.insert("no faults");
-  return variations;
 }
 
 // It waits for a failover, or for requests to time out, and for the recovery.

@@ -15,9 +15,6 @@ RunPurpose purpose_of(const Plan& plan);
 // A rough estimate, from start-up to the written report.
 Nanos expected_duration(const Plan& plan);
 
-// What else sets a test case apart, beside its items: its cluster size and settings.
-std::set<std::string> variations_of(const TestSpec& asked, const Plan& plan);
-
 Nanos expected_episode(const Plan& plan);  // of a paced run, in the store's time
 
 }  // namespace assay

@@ -83,9 +83,9 @@ TEST(ShippedPlans, WithGroupsHaveAnUpgradeAndNoCaseForAnotherSize) {
        .profile = *load_profile("quick")},
       0);
   ASSERT_TRUE(suite.ok()) << suite.error().message;
-  EXPECT_EQ(std::ranges::count(suite->cells, "cover.upgrade", &SuiteCell::name), 1);
+  EXPECT_EQ(std::ranges::count(suite->cells, "cover.upgrade", &PlannedRun::name), 1);
   for (const char* name : {"four-nodes", "five-nodes"})
-    EXPECT_EQ(std::ranges::count(suite->cells, name, &SuiteCell::name), 0) << name;
+    EXPECT_EQ(std::ranges::count(suite->cells, name, &PlannedRun::name), 0) << name;
 }
 
 }  // namespace

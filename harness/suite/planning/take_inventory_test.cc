@@ -8,7 +8,6 @@
 #include "checkers/base/rng.h"
 #include "checkers/claims/claim_info.h"
 #include "harness/suite/certify/certify.h"
-#include "harness/suite/planning/priorities.h"
 #include "harness/testing/testing_property.h"
 #include "results/testing/temp_folder.h"
 #include "targets/adapters/exec/description.h"
@@ -152,12 +151,8 @@ class PlanningProperties : public testing::Test {
   // The declared things that have no item, or no status that accounts for them, if there is time
   // only for the required cases.
   std::vector<std::string> vanished(const DrawnStore& store, const Suite& suite) const {
-    std::set<size_t> all;
-    while (all.size() < suite.cells.size()) all.insert(all.size());
     Suite least = suite;
-    least.cells.clear();
-    for (const size_t index : required_cases(suite, all, {}, {}))
-      least.cells.push_back(suite.cells[index]);
+    std::erase_if(least.cells, [](const PlannedRun& run) { return run.need != Need::kRequired; });
     Inventory inventory = best_conclusion(request_, least).inventory;
     std::vector<std::string> ids = store.items();
     if (!request_.settings.empty()) ids.emplace_back("action upgrade");

@@ -141,9 +141,9 @@ std::map<std::string, NightlyCoverage> NightState::add(const Certificate& night,
   return so_far;
 }
 
-std::vector<SuiteCell> NightState::repeats(const CertifyRequest& request,
-                                           const KnownFailures& known, Console& console) const {
-  std::vector<SuiteCell> cells;
+std::vector<PlannedRun> NightState::repeats(const CertifyRequest& request,
+                                            const KnownFailures& known, Console& console) const {
+  std::vector<PlannedRun> cells;
   std::set<uint32_t> seen;
   for (const Failure& failure : failures) {
     // The spec decides the name and the shard, so shards and resumed suites agree on them.
@@ -167,11 +167,12 @@ std::vector<SuiteCell> NightState::repeats(const CertifyRequest& request,
       continue;
     }
     const std::string id = fmt::format("earlier-failure.{:08x}", hash());
-    cells.push_back({.cell = {id, std::move(spec)},
-                     .name = id,
-                     .purpose = {.repeats_failure = true},
-                     .duration = expected_duration(*plan)});
-    if (lists_fingerprint(known, failure.fingerprint)) cells.back().priority = CasePriority::kLast;
+    cells.push_back(
+        {.cell = {id, std::move(spec)},
+         .name = id,
+         .purpose = {.repeats_failure = true},
+         .duration = expected_duration(*plan),
+         .need = lists_fingerprint(known, failure.fingerprint) ? Need::kListed : Need::kRequired});
   }
   return cells;
 }

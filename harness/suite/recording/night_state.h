@@ -20,7 +20,7 @@ struct NightState {
   CoveredSpaces coverage;
   std::vector<Failure> failures;  // the most recently seen first
 
-  std::map<std::string, int64_t> test_cases() const;  // id in the first round -> nights that ran it
+  std::map<std::string, int64_t> test_cases() const;  // id -> nights that ran it
 
   // `given` are the settings of the command line, which each night brings itself.
   void remember(const std::string& fingerprint, TestSpec spec,
@@ -28,8 +28,8 @@ struct NightState {
   // Takes in the night whose certificate is in `folder`.
   std::map<std::string, NightlyCoverage> add(const Certificate& night, const std::string& folder);
   // The shard's test cases that repeat the failures. Those that cannot run get a note.
-  std::vector<SuiteCell> repeats(const CertifyRequest& request, const KnownFailures& known,
-                                 Console& console) const;
+  std::vector<PlannedRun> repeats(const CertifyRequest& request, const KnownFailures& known,
+                                  Console& console) const;
 };
 
 struct Schema;

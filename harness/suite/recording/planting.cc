@@ -17,7 +17,8 @@ void Planting::plant_in(CertificateCell& record) {
   // Each error costs a whole check, and no run starts meanwhile.
   constexpr size_t kOperationsMax = 200'000;
   constexpr auto kTimeMax = std::chrono::seconds(10);
-  if (record.control_for || record.status() != Status::kValid || record.history_hash.empty() ||
+  if (record.control_for || record.evidence.purpose.is_search() ||
+      record.status() != Status::kValid || record.history_hash.empty() ||
       follows_script(record.workload) || workloads_.contains(record.workload))
     return;
   const auto history = read_history(history_path_in(folder_ + "/" + record.run_folder));

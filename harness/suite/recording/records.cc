@@ -39,8 +39,9 @@ std::string record_line(CertificateCell attempt) {
   return cell_to_value(attempt).to_json();
 }
 
-Result<Records> read_record_lines(const std::string& path) {
-  Records records;
+Result<RecordLines> read_record_lines(const std::string& path,
+                                      const std::function<void(const Value&, const CertificateCell&)>& on_line = {}) {
+  RecordLines records;
   if (!fs::exists(path)) return records;
   auto text = read_file(path);
   if (!text) return text.error();
@@ -56,7 +57,9 @@ Result<Records> read_record_lines(const std::string& path) {
                                  valid.error().message.substr(2) + ": repeating its run");
       continue;
     }
-    cells.add(cell_from_value(*value));
+    CertificateCell cell = cell_from_value(*value);
+    if (on_line) on_line(*value, cell);
+    cells.add(std::move(cell));
   }
   records.cells = cells.take_all();
   return records;
@@ -89,7 +92,7 @@ void identify_store(const TestSpec& spec, Certificate& certificate) {
   certificate.store_version = store_version(*plan);
 }
 
-Result<std::string> key_of(const SuiteCell& cell) {
+Result<std::string> key_of(const PlannedRun& cell) {
   auto programs = programs_of(cell.cell.spec);
   if (!programs) return programs.error();
   TestSpec spec = cell.cell.spec;
@@ -99,7 +102,7 @@ Result<std::string> key_of(const SuiteCell& cell) {
   return hash_text(text);
 }
 
-CertificateCell blank_record(const SuiteCell& cell) {
+CertificateCell blank_record(const PlannedRun& cell) {
   const TestSpec& spec = cell.cell.spec;
   CertificateCell record;
   record.id = cell.cell.id;
@@ -117,7 +120,7 @@ CertificateCell blank_record(const SuiteCell& cell) {
   return record;
 }
 
-CertificateCell record_of(const SuiteCell& cell, const std::string& key, const RunAttempt& result,
+CertificateCell record_of(const PlannedRun& cell, const std::string& key, const RunAttempt& result,
                           const Obligations& obligations, const std::string& folder) {
   CertificateCell record = blank_record(cell);
   record.key = key;
@@ -181,29 +184,22 @@ void take_history(const History& history, CertificateCell& record) {
   record.requirements = check_requirements(history);
 }
 
-void take_spec_as_run(const CertificateCell& record, const std::string& folder, TestSpec& spec) {
-  TestSpec ran;
-  if (!read_spec(fmt::format("{}/{}/spec.json", folder, record.run_folder), ran)) return;
-  std::tie(spec.rate, spec.idle_rate, spec.time_limit, spec.overtime, spec.sequences, spec.covered) =
-      std::tie(ran.rate, ran.idle_rate, ran.time_limit, ran.overtime, ran.sequences, ran.covered);
-}
-
 bool shows_violation(const CertificateCell& record, const KnownFailures& known) {
   return !record.control_for && !without_excused(record.full_evidence(), known).findings.empty();
 }
 
 void add_missing_records(const Suite& suite, std::vector<CertificateCell>& records, const std::vector<std::string>& left_out) {
-  for (const SuiteCell& cell : suite.cells)
+  for (const PlannedRun& cell : suite.cells)
     if (std::ranges::count(records, cell.cell.id, &CertificateCell::id) + std::ranges::count(left_out, cell.cell.id) == 0)
       records.push_back(blank_record(cell));
 }
 
 std::vector<PlannedCase> planned_cases(const CertifyRequest& request, const Suite& suite) {
   std::vector<PlannedCase> planned;
-  for (const SuiteCell& cell : suite.cells) {
+  for (const PlannedRun& cell : suite.cells) {
     planned.push_back({cell.cell.id, cell.cell.spec.target, cell.control_for, cell.purpose.beyond_claims, cell.cell.spec.set});
     std::erase_if(planned.back().settings, [&](const auto& setting) { return !request.settings.contains(setting.first); });
-    for (const SuiteCell& member : cell.members) planned.back().members.push_back(member.cell.id);
+    planned.back().required = cell.need == Need::kRequired;
   }
   return planned;
 }
@@ -226,13 +222,29 @@ Result<void> replace_records(const std::string& folder,
   return write_file(cells_path(folder), text);
 }
 
-Result<Records> read_records(const std::string& folder) { return read_record_lines(cells_path(folder)); }
+Result<RecordLines> read_records(const std::string& folder) { return read_record_lines(cells_path(folder)); }
 
-Result<void> append_begun(const std::string& folder, const CertificateCell& blank) {
-  return append_file_line(folder + kBegunFile, record_line(blank));
+Result<void> append_begun(const std::string& folder, const PlannedRun& run, const std::string& key) {
+  CertificateCell blank = blank_record(run);
+  blank.key = key;
+  Value::Object line = cell_to_value(blank).as_object();
+  line.emplace_back(Symbol("spec"), spec_to_value(run.cell.spec));
+  line.emplace_back(Symbol("expected_ms"), to_ms(run.duration));
+  return append_file_line(folder + kBegunFile, Value::object(std::move(line)).to_json());
 }
 
-Result<Records> read_begun(const std::string& folder) { return read_record_lines(folder + kBegunFile); }
+Result<std::vector<PlannedRun>> read_begun_runs(const std::string& folder) {
+  std::vector<PlannedRun> runs;
+  const auto read = read_record_lines(folder + kBegunFile, [&](const Value& line, const CertificateCell& blank) {
+    PlannedRun run{.cell = {.id = blank.id}, .control_for = blank.control_for, .token_kind = blank.token_kind,
+                   .purpose = blank.evidence.purpose, .duration = milliseconds(line.int_or("expected_ms", 0))};
+    if (parse_spec(line["spec"].to_json(), "", run.cell.spec)) runs.push_back(std::move(run));
+  });
+  if (!read) return read.error();
+  return runs;
+}
+
+Result<RecordLines> read_begun(const std::string& folder) { return read_record_lines(folder + kBegunFile); }
 
 Result<void> write_request(const std::string& folder, const CertifyRequest& request) {
   if (auto written = write_file(folder + "/profile.json", request.profile.text); !written) return written;

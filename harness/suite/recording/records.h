@@ -18,22 +18,19 @@ Result<std::vector<std::pair<std::string, std::string>>> programs_of(const TestS
 void identify_store(const TestSpec& spec, Certificate& certificate);
 
 // A hash of everything that makes a run what it is.
-Result<std::string> key_of(const SuiteCell& cell);
+Result<std::string> key_of(const PlannedRun& cell);
 
 // Of a run that was not played.
-CertificateCell blank_record(const SuiteCell& cell);
+CertificateCell blank_record(const PlannedRun& cell);
 
 // What a finished run says, as it stands in the certificate; paths relative to `folder`.
-CertificateCell record_of(const SuiteCell& cell, const std::string& key, const RunAttempt& result,
+CertificateCell record_of(const PlannedRun& cell, const std::string& key, const RunAttempt& result,
                           const Obligations& obligations, const std::string& folder);
 
 // What a run's verdict says in its record: the evidence, the coverage and the status of each guarantee.
 void take_verdict(const Verdict& verdict, const Obligations& obligations, CertificateCell& record);
 // What its history says: the counts of operations and the measured requirements.
 void take_history(const History& history, CertificateCell& record);
-
-// What the suite has changed in a spec for that run: it fits the load to the machine, and aims faults.
-void take_spec_as_run(const CertificateCell& record, const std::string& folder, TestSpec& spec);
 
 // Whether a run of the target has a violation that is neither known nor only a warning.
 bool shows_violation(const CertificateCell& record, const KnownFailures& known = {});
@@ -48,14 +45,16 @@ Result<void> append_record(const std::string& folder, const CertificateCell& rec
 Result<void> replace_records(const std::string& folder,
                              const std::vector<CertificateCell>& records);
 // One per test case. Lines that are no record are left out, and told of: their runs are played again.
-struct Records {
+struct RecordLines {
   std::vector<CertificateCell> cells;
   std::vector<std::string> warnings;  // "…/cells.jsonl:3:7: …"
 };
-Result<Records> read_records(const std::string& folder);
-// The blank records of the runs that were started, which say what a run without a record was for.
-Result<void> append_begun(const std::string& folder, const CertificateCell& blank);
-Result<Records> read_begun(const std::string& folder);
+Result<RecordLines> read_records(const std::string& folder);
+// The runs that were started. Their blank records say what a run without a record was for.
+Result<void> append_begun(const std::string& folder, const PlannedRun& run, const std::string& key);
+Result<RecordLines> read_begun(const std::string& folder);
+// With their specs, but without their items.
+Result<std::vector<PlannedRun>> read_begun_runs(const std::string& folder);
 
 Result<void> write_request(const std::string& folder, const CertifyRequest& request);
 Result<CertifyRequest> read_request(const std::string& folder);

@@ -59,9 +59,7 @@ Result<Recurrence> look_for_failure(const RecurrenceOptions& options, Executor& 
   // A seed repeats a real run's faults. In the simulator it repeats the whole run.
   const bool is_exact = options.spec.backend == BackendKind::kSim;
   Recurrence result;
-  SuiteOptions suite{.size = static_cast<size_t>(4 * needed + kUncountedMin),
-                     .jobs = options.jobs,
-                     .attempts_max = 1};
+  SuiteOptions suite{.size = static_cast<size_t>(4 * needed + kUncountedMin), .jobs = options.jobs};
   suite.test_case = [&](size_t index) {
     TestCase test_case{fmt::format("run-{}", index + 1), options.spec};
     if (is_exact) test_case.spec.seed = options.spec.seed.value_or(0) + index;

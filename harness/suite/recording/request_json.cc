@@ -20,7 +20,7 @@ void request_fields(JsonFields& f, CertifyRequest& x) {
   f(kRequired, "seed", x.seed, "", natural);
   f(kRequired, "shard", x.shard, "", positive);
   f(kRequired, "shards", x.shards, "", positive);
-  f(kAlways, "time_limit", x.time_limit, "time budget in ns, if the profile has one", natural);
+  f(kAlways, "time_limit", x.time_limit, "the suite's time in ns, if it has one", natural);
   if (f.wants(x.backend != BackendKind::kProcess))
     f.through(
         kAlways, "backend", [&] { return std::string(name_of(x.backend)); },
@@ -30,8 +30,10 @@ void request_fields(JsonFields& f, CertifyRequest& x) {
         "", described_as(R"({"enum": ["process", "sim"]})"));
   f(kIfSet, "label", x.label);
   f(kIfSet, "cases", x.cases);
-  f(kIfSet, "no_pack", x.no_pack);
-  f(kIfSet, "unpacked", x.unpacked);
+  f.derived(
+      kIfSet, "no_pack", [] { return false; }, "of earlier releases");
+  f.derived(
+      kIfSet, "unpacked", [] { return std::set<std::string>(); }, "of earlier releases");
   f(kIfSet, "no_trace", x.no_trace);
   f(kIfSet, "net", x.net);
   f(kIfSet, "hosts", x.hosts);

@@ -19,7 +19,7 @@ TEST(RequestJson, IsWrittenAsItWasRead) {
       R"("profile":"quick","contract":"weak","seed":3,"shard":1,"shards":2,"time_limit":0,)";
   for (const char* rest :
        {R"("profile_hash":"HASH","rules":3,"timing":{},"unavailable_faults":{}})",
-        R"("backend":"sim","label":"v2","cases":["a"],"no_pack":true,"no_trace":true,)"
+        R"("backend":"sim","label":"v2","cases":["a"],"no_trace":true,)"
         R"("net":"proxy","hosts":"h.json","nodes":5,"profile_hash":"HASH",)"
         R"("require":["failover<2s"],"rules":9,)"
         R"("allow_untested":["power-loss"],"timing":{"op-timeout":"2s"},)"
@@ -36,6 +36,7 @@ TEST(RequestJson, AMisfitIsNamed) {
   const std::string head = R"({"format":"assay-certify","version":1,"target":"raft",)"
                            R"("profile":"quick","contract":"weak","seed":3,"shard":1,)";
   EXPECT_EQ(misfit_of_request(head + R"("shards":1})"), "");
+  EXPECT_EQ(misfit_of_request(head + R"("shards":1,"no_pack":true,"unpacked":["a"]})"), "");
   EXPECT_EQ(misfit_of_request(head + R"("shards":0})"),
             "s:1:119: shards: expected at least 1, found 0");
   EXPECT_EQ(misfit_of_request(head + R"("shards":1,"parts":1})"),

@@ -24,7 +24,7 @@ Result<std::string> create_suite_folder(CertifyRequest& request, const CertifyOp
                                         Console& console) {
   const auto suite = make_suite(request, 0);
   if (!suite) return suite.error();
-  for (const SuiteCell& cell : suite->cells)
+  for (const PlannedRun& cell : suite->cells)
     if (auto key = key_of(cell); !key) return key.error();
   const CertifyRequest asked = request;
   auto probed = options.slurm ? probe_slurm_node(request, options.out, *options.slurm, console)
@@ -75,9 +75,9 @@ Result<void> seal_request(CertifyRequest& request) {
 }
 
 Result<void> set_time_limit(CertifyRequest& request, Nanos limit) {
-  if (!request.profile.time_budget)
+  if (!request.profile.time_budget && !request.profile.cover)
     return input_error(
-        "--time-limit: expected a profile with a time budget, such as nightly, found " +
+        "--time-limit: expected a profile with \"time_budget\" or \"cover\", found " +
         request.profile.name + " (--max-time limits any profile)");
   request.time_limit = limit;
   return {};

@@ -503,7 +503,9 @@ std::vector<Row> rows_of_causes() {
        strict_names(seconds(25)),
        {"aborted read in list-append", "lost write", "late expiry", "no expiry", "dead node",
         "unreadable key"}},
-      {"retry", [](Scene& s) { s.in_suite = [](RunEvidence& run) { run.superseded = true; }; }}};
+      {"retry", [](Scene& s) {
+         s.in_suite = [](RunEvidence& run) { run.set_aside = SetAside::kRetried; };
+       }}};
 }
 
 std::vector<Row> rows_of_faults_and_exits() {

@@ -47,7 +47,7 @@ struct Night {
   std::vector<FinishedRun> runs;
 };
 
-Night night_of(const Design& design, uint64_t seed, const KnownFailures& known, bool steers) {
+Night night_of(const Design& design, uint64_t seed, const KnownFailures& known, bool explores) {
   const auto with = [](const char* name, const char* faults) {
     return fmt::format(
         R"({{"name": "{}", "workload": "churn", "nemesis": "{}", "rate": 30, "time_limit": "6s",
@@ -57,12 +57,13 @@ Night night_of(const Design& design, uint64_t seed, const KnownFailures& known, 
   Night night;
   auto made = certify_model(
       design, seed, night.truth,
-      {.known = known,
+      {.members = explores ? R"(, "rounds": 2)" : "",
+       .known = known,
        .cases = {with("all", "partition,pause,kill,power-loss"), with("cuts", "partition"),
                  with("pauses", "pause"), with("crashes", "kill,power-loss")},
        .replace_basic = true,
        .runs = &night.runs,
-       .steers = steers});
+         .explores = explores});
   EXPECT_TRUE(made.ok()) << "seed " << seed << ": " << made.error().message;
   if (made) night.certificate = std::move(*made);
   return night;
@@ -92,11 +93,12 @@ bool certify_passes(const Night& night) {
   return night.certificate.assessment.apart_from_known.verdict == Status::kValid;
 }
 
-// A run that only seeks a known failure is no evidence.
+// A run that only seeks a known failure is no evidence, and nor is one of the search.
 bool lacks_required_fault(const Night& night) {
   return std::ranges::any_of(kRequiredFaults, [&](FaultEffect fault) {
     return std::ranges::none_of(night.runs, [&](const FinishedRun& run) {
       return run.test_case.find(".known-") == std::string::npos &&
+             run.test_case.find(".round") == std::string::npos &&
              evidence_of(run.verdict).took_effect(fault) > 0;
     });
   });

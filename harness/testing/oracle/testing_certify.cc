@@ -12,8 +12,9 @@
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/certify/unrecorded_runs.h"
 #include "harness/suite/recording/records.h"
-#include "harness/suite/rounds.h"
+#include "harness/suite/suite_loop.h"
 #include "results/testing/temp_folder.h"
+#include "results/testing/testing_evidence.h"
 
 namespace assay::oracle {
 namespace {
@@ -31,36 +32,26 @@ class InlineExecutor final : public Executor {
   Result<void> start(const TestCase& test_case, const RunAttempt& started) override {
     auto plan = make_plan(test_case.spec);
     if (!plan) return plan.error();
-    std::vector<RunFolder> folders;
-    while (folders.size() <= plan->beside.size()) {
-      const auto folder = RunFolder::create(folder_, {.test_case = test_case.id}, 0);
-      if (!folder) return folder.error();
-      folders.push_back(*folder);
-    }
+    const auto folder = RunFolder::create(folder_, {.test_case = test_case.id}, 0);
+    if (!folder) return folder.error();
     const Recorded recorded =
-        LiveRun(*plan, folders.front(), console_, {test_case.known, test_case.id},
-                {folders.begin() + 1, folders.end()})
-            .record();
+        LiveRun(*plan, *folder, console_, {test_case.known, test_case.id}, {}).record();
     if (recorded.failure) return *recorded.failure;
     if (recorded.interrupted && truth_.signal_at == kNever) return environment_error("interrupted");
     const bool dies = asked_.death && ++runs_ == asked_.death->run;
-    RunAttempt first = started;
-    for (size_t i = 0; i < folders.size(); ++i) {
-      const Plan& own = i == 0 ? *plan : plan->beside[i - 1];
-      auto verdict = judge(test_case, own, folders[i], dies ? asked_.death->history_percent : 100);
-      if (!verdict) return verdict.error();
-      RunAttempt& attempt = i == 0 ? first : first.beside.emplace_back(started);
-      attempt.verdict = *verdict;
-      attempt.reason = verdict->reason;
-      attempt.code = exit_code(status_of(verdict->word()));
-      if (asked_.death) attempt.run_folder = folders[i].path();
-      if (recorded.interrupted && attempt.code != kExitInvalid) attempt.code = kExitInterrupted;
-      if (asked_.runs != nullptr)
-        asked_.runs->push_back(
-            {*verdict, recorded.duration, recorded.interrupted, test_case.id, own.spec});
-    }
+    auto verdict = judge(test_case, *plan, *folder, dies ? asked_.death->history_percent : 100);
+    if (!verdict) return verdict.error();
+    RunAttempt attempt = started;
+    attempt.verdict = *verdict;
+    attempt.reason = verdict->reason;
+    attempt.code = exit_code(status_of(verdict->word()));
+    if (asked_.death) attempt.run_folder = folder->path();
+    if (recorded.interrupted && attempt.code != kExitInvalid) attempt.code = kExitInterrupted;
+    if (asked_.runs != nullptr)
+      asked_.runs->push_back(
+          {*verdict, recorded.duration, recorded.interrupted, test_case.id, plan->spec});
     if (dies) return environment_error(kDied);
-    finished_.push_back(std::move(first));
+    finished_.push_back(std::move(attempt));
     is_cut_short_ |= recorded.interrupted;
     return {};
   }
@@ -97,6 +88,8 @@ class InlineExecutor final : public Executor {
     }
     if (asked_.is_vacuous && asked_.is_vacuous(test_case))
       checked->verdict.add({.name = "non-vacuity", .safety = Safety::kVacuous});
+    if (asked_.is_invalid && asked_.is_invalid(test_case))
+      checked->verdict.add(testing_evidence::violation("durable"));
     if (!asked_.death) return std::move(checked->verdict);
     RunInfo info = describe(plan, folder, "", 0);
     info.test_case = test_case.id;
@@ -164,27 +157,25 @@ Result<Certificate> certify_model(const Design& design, uint64_t seed, Truth& tr
       .profile = *profile,
       .backend = BackendKind::kSim,
       .seed = seed,
-      .unavailable_faults = {{"disk-error", kNoFiles}, {"disk-delay", kNoFiles}},
-      .no_pack = asked.no_pack};
+      .time_limit = profile->time(),
+      .unavailable_faults = {{"disk-error", kNoFiles}, {"disk-delay", kNoFiles}}};
   const TempFolder folder;
   const char* kept = std::getenv("ASSAY_ORACLE_OUT");
   Console console({.verbosity = kept != nullptr ? 1 : -1});
   InlineExecutor executor(kept != nullptr ? kept : folder / "runs", asked, truth, console);
-  const RoundsOptions options{.folder = folder.path(),
-                              .jobs = 1,
-                              .known_failures = asked.known,
-                              .max_time = asked.max_time,
-                              .steers = asked.steers};
-  auto rounds = run_rounds(request, options, executor, console);
-  if (!rounds && rounds.error().message == kDied) {
+  const LoopOptions options{.folder = folder.path(),
+                            .jobs = 1,
+.policy = {.known = asked.known, .explores = asked.explores}, .max_time = asked.max_time};
+  auto ran = run_loop(request, options, executor, console);
+  if (!ran && ran.error().message == kDied) {
     if (auto added = record_unrecorded(request, folder.path(), console); !added)
       return added.error();
-    rounds = run_rounds(request, options, executor, console);
+    ran = run_loop(request, options, executor, console);
   }
-  if (!rounds) return rounds.error();
-  add_missing_records(rounds->first_round, rounds->records, rounds->budget.left_out);
-  return make_certificate(request, rounds->first_round, std::move(rounds->records), asked.known,
-                          rounds->budget);
+  if (!ran) return ran.error();
+  add_missing_records(ran->suite, ran->records, ran->budget.left_out);
+  return make_certificate(request, ran->suite, std::move(ran->records), asked.known,
+                          ran->budget);
 }
 
 }  // namespace assay::oracle

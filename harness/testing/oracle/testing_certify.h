@@ -14,7 +14,7 @@ struct FinishedRun {
   Nanos duration;
   bool was_interrupted = false;
   std::string test_case;
-  TestSpec spec;  // of this workload, as it ran
+  TestSpec spec;  // as it ran
 };
 
 // The suite dies during one of its runs, and is then resumed.
@@ -31,10 +31,10 @@ struct Asked {
   std::vector<std::string> cases;            // they come first
   bool replace_basic = false;                // the test case that every profile has
   std::vector<FinishedRun>* runs = nullptr;  // receives them, in order
-  bool no_pack = false;
   std::function<bool(const TestCase&)> is_vacuous;  // whatever its history shows
+  std::function<bool(const TestCase&)> is_invalid;  // likewise
   std::optional<Death> death;
-  bool steers = false;
+  bool explores = false;
 };
 
 // Truth::signal_at is Ctrl-C, or else the end of `max_time` if there is one.
