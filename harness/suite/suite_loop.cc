@@ -173,7 +173,7 @@ class SuiteLoop {
     if (result.end == SuiteEnd::kOutOfTime && missing > Nanos{})
       budget.needed = rounded_up(options_.max_time + std::max(missing, kBlockedRunTime));
     const bool has_cut_search = plan_.turns_max > 1 || !budget.left_out.empty();
-    const bool limit_came_first = time_left().limit < time_left().planned;
+    const bool limit_came_first = spent_before_ + options_.max_time < planned;
     const bool is_cut = options_.max_time != kNever &&
                         (lacks_listed || (planned > Nanos{} && limit_came_first && has_cut_search));
     budget.stop = SuiteStop{};

@@ -74,6 +74,32 @@ std::string name_of_draw(const TestSpec& spec, int64_t number) {
   return fmt::format("{}-{}", name, number);
 }
 
+// Nothing if the store can take none of its tries, or none fits into the time.
+std::optional<PlannedRun> drawn_run(const SuiteState& suite, int64_t number) {
+  const DrawSpace space = space_now(suite);
+  const size_t written = suite.records.ids(RunSource::kWritten).size();
+  for (size_t tries = 0; tries < kDrawTries; ++tries) {
+    // Further tries differ from call to call, or a number without a possible draw would end them all.
+    const size_t attempt = tries == 0 ? 0 : written * kDrawTries + tries;
+    Rng rng = Rng(suite.plan.request.seed).stream(fmt::format("draw {} {}", number, attempt));
+    ProfileCase drawn{.name = std::to_string(number),
+                      .spec = suite.plan.request.profile.cover->spec};
+    drawn.spec.time_limit = std::max(drawn.spec.time_limit, kLoadOfADraw);
+    drawn.spec = draw_run(std::move(drawn.spec), space, rng);
+    // Some runs without the tracer tell whether a crash is the store's own.
+    drawn.spec.code_coverage &= rng.chance(1, 2);
+    auto run = fitted(drawn, 0, suite);
+    if (!run) continue;
+    avoid_most(suite, *run);
+    run->name = run->cell.id = name_of_draw(run->cell.spec, number);
+    run->purpose.source = RunSource::kDrawn;
+    const bool has_lost_its_faults = faults_in(run->cell.spec).empty() && !space.faults.empty();
+    if (!has_lost_its_faults && suite.has_time_for(*run) && !suite.plan.find(run->cell.id))
+      return run;
+  }
+  return std::nullopt;
+}
+
 // Shards take the numbers in turn, so each has draws of its own.
 std::optional<PlannedRun> next_drawn(const SuiteState& suite) {
   if (!suite.plan.draws) return std::nullopt;
@@ -84,28 +110,6 @@ std::optional<PlannedRun> next_drawn(const SuiteState& suite) {
 
 }  // namespace
 }  // namespace searching
-
-std::optional<PlannedRun> drawn_run(const SuiteState& suite, int64_t number) {
-  const DrawSpace space = searching::space_now(suite);
-  for (int tries = 0; tries < kDrawTries; ++tries) {
-    Rng rng = Rng(suite.plan.request.seed).stream(fmt::format("draw {} {}", number, tries));
-    ProfileCase drawn{.name = std::to_string(number),
-                      .spec = suite.plan.request.profile.cover->spec};
-    drawn.spec.time_limit = std::max(drawn.spec.time_limit, searching::kLoadOfADraw);
-    drawn.spec = draw_run(std::move(drawn.spec), space, rng);
-    // Some runs without the tracer tell whether a crash is the store's own.
-    drawn.spec.code_coverage &= rng.chance(1, 2);
-    auto run = searching::fitted(drawn, 0, suite);
-    if (!run) continue;
-    avoid_most(suite, *run);
-    run->name = run->cell.id = searching::name_of_draw(run->cell.spec, number);
-    run->purpose.source = RunSource::kDrawn;
-    const bool has_lost_its_faults = faults_in(run->cell.spec).empty() && !space.faults.empty();
-    if (!has_lost_its_faults && suite.has_time_for(*run) && !suite.plan.find(run->cell.id))
-      return run;
-  }
-  return std::nullopt;
-}
 
 std::optional<PlannedRun> next_in_search(const SuiteState& suite) {
   using namespace searching;

@@ -9,8 +9,4 @@ namespace assay {
 
 std::optional<PlannedRun> next_in_search(const SuiteState& suite);
 
-// The draw with this number, as the first runs of the search would make it. Nothing if the store
-// could take none of its tries.
-std::optional<PlannedRun> drawn_run(const SuiteState& suite, int64_t number);
-
 }  // namespace assay

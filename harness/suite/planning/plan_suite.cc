@@ -250,6 +250,7 @@ class SuitePlanner {
       return {};
     entry.with_transactions.clear();
     entry.name += ".plain";
+    entry.required = false;  // unless a goal needs it
     const auto second = fit(entry);
     if (!second) return second.error();
     if (second->fitted.workload != first->fitted.workload) fits.push_back(*second);
