@@ -167,6 +167,7 @@ NodeClusterOptions::Hooks LiveCluster::hooks() {
             logs_->write(node, history_time(), line);
             observer_->note_log(node, line);
           },
+      .has_panicked = [this](int node) { return observer_->take_panic(node); },
       .awaited = [this](const std::string& what) { console_.note(what); },
       .diagnosed =
           [this](int node, const std::string& text) {

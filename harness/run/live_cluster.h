@@ -50,7 +50,8 @@ class LiveCluster {
   Fill* fill() const { return fill_.get(); }              // null also if it has none
   Nanos history_time() const { return loop_.now() - recorder_.origin(); }
   bool has_crashed_node() const { return !crashed_.empty(); }
-  size_t crashed_nodes() const { return crashed_.size(); }
+  bool has_crashed(int node) const { return crashed_.contains(node); }
+  bool have_most_crashed() const { return 2 * crashed_.size() > plan_.layout.nodes.size(); }
   bool is_closing() const { return is_closing_; }
   const std::set<int>& closed_nodes() const { return closed_nodes_; }
 

@@ -27,6 +27,7 @@ struct Observer::Watched {
   Nanos stalled_until = {};
   std::string last_line;  // of its log, apart from indented ones such as a stack's
   Nanos logged_at = {};
+  bool has_panicked = false;
 };
 
 namespace {
@@ -221,6 +222,8 @@ void Observer::note_log(int node, std::string_view line) {
 
 void Observer::note_failed_assertion(int node, std::string_view line) { record_finding(node, line, "assertion"); }
 
+bool Observer::take_panic(int node) { return std::exchange(nodes_[node].has_panicked, false); }
+
 void Observer::note_stall(int node, const ThreadStall& stall) {
   nodes_[node].stalled_until = std::max(nodes_[node].stalled_until, loop_.now() + stall.span);
   recorder_.observe(Symbol(kStallLine), stall_to_value(Symbol(nodes_[node].info.name), stall));
@@ -232,6 +235,7 @@ void Observer::end_stalls() {
 
 void Observer::record_finding(int node, std::string_view line, std::string_view finding) {
   if (finding.empty()) return;
+  nodes_[node].has_panicked |= std::ranges::count(kGraveFindings, finding) > 0;
   int& count = findings_[std::string(finding)];
   if (count == kFindingsMax) {
     if (finding != kNoteFinding)

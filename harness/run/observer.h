@@ -60,6 +60,7 @@ class Observer {
   // A line of a node's log. Kept in the history only when the target finds something in it.
   void note_log(int node, std::string_view line);
   void note_failed_assertion(int node, std::string_view line);
+  bool take_panic(int node);  // whether it has had a grave finding since the last call
   void note_unchecked(const Unchecked& facts);  // each text once
   // The node is not asked meanwhile. A status request may stop all its threads until the stalled
   // one goes on, as reading Go's memory statistics does, and that would make the stall a pause.

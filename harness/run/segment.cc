@@ -45,12 +45,16 @@ Segment::Segment(LiveCluster& cluster, const Plan& plan, std::string history,
 Segment::~Segment() {
   cluster_.recorder().tap({});
   clients_.set_fill_stage(false);
+  if (cluster_.fill() != nullptr) cluster_.fill()->hurry_while({});
 }
 
 void Segment::run(std::function<void()> done) {
   done_ = std::move(done);
   if (cluster_.nodes() != nullptr) cluster_.nodes()->resume_faults();
-  if (cluster_.fill() != nullptr) cluster_.fill()->begin_segment(plan_);
+  if (Fill* fill = cluster_.fill()) {
+    fill->begin_segment(plan_);
+    fill->hurry_while([this] { return is_blocked_ || proof_ || cluster_.has_crashed_node(); });
+  }
   cluster_.recorder().tap([this](const Op& line) { see(line); });
   next_stage();
 }
@@ -133,6 +137,10 @@ StoryParts Segment::story_parts(size_t place) {
                    .on_phase = [](std::string_view) {},
                    .load_is_over = [this] { return load_is_over(); },
                    .is_blocked = [this] { return is_blocked_; },
+                   .is_down =
+                       [this](int node) {
+                         return cluster_.has_crashed(node) || cluster_.have_most_crashed();
+                       },
                    .doubts_client = [this] { return clients_.is_in_doubt(); },
                    .origin = origin(),
                    .company = plan_.beside.empty() ? nullptr : &company_,
@@ -174,9 +182,8 @@ void Segment::ask_again() {
 // so would the load itself.
 bool Segment::load_is_over() {
   if (proof_ || is_cut_short_ || is_blocked_) return true;
-  ended_by_crash_ |=
-      plan_.pacing && cluster_.has_crashed_node() &&
-      (loop_.now() >= load_due_end_ || 2 * cluster_.crashed_nodes() > plan_.layout.nodes.size());
+  ended_by_crash_ |= plan_.pacing && cluster_.has_crashed_node() &&
+                     (loop_.now() >= load_due_end_ || cluster_.have_most_crashed());
   return ended_by_crash_;
 }
 
@@ -253,7 +260,6 @@ void Segment::ask_whether_blocked() {
                  if (tolerance_.covers(checked->verdict)) return;  // it must hide nothing
                  is_blocked_ = true;
                  console_.detail(format_point(loop_.now()) + ": the outage is proven");
-                 if (cluster_.fill() != nullptr) cluster_.fill()->hurry();
                  ask_again();
                });
 }
@@ -283,7 +289,8 @@ void Segment::await_convergence() {
     Nanos limit = stage_began_ + kConvergenceMin;
     if (!has_failed())
       limit = std::max(limit, audit.end(phase_began_, observer_.view().progress_by(loop_.now())));
-    if (!observer_.converged() && loop_.now() < limit && !is_cut_short_) return false;
+    if (is_cut_short_ || cluster_.has_crashed_node()) limit = {};
+    if (!observer_.converged() && loop_.now() < limit) return false;
     has_diverged_ = !observer_.converged();
     next_stage();
     return true;

@@ -311,8 +311,10 @@ class Story {
     phases.push_back(until_caught_up(recovery_wait()));
     if (parts_.before_final_reads) phases.push_back(awaiting(parts_.before_final_reads));
     // The run has failed already, and nothing will start that node again.
-    const auto is_futile = [&plan = plan_, cluster = parts_.cluster, is_over = parts_.load_is_over](Worker worker) {
-      return cluster && !cluster->runs(plan.node_of(worker)) && is_over();
+    const auto is_futile = [&plan = plan_, cluster = parts_.cluster, is_over = parts_.load_is_over,
+                            is_down = parts_.is_down](Worker worker) {
+      const int node = plan.node_of(worker);
+      return is_down(node) || (cluster && !cluster->runs(node) && is_over());
     };
     Gen reads = until_futile(is_futile, plan_.spec.op_timeout + seconds(1), in_phase("final", parts_.workload.final_reads()));
     // Of a store that has failed, they only collect evidence, unless they decide more almost as soon.

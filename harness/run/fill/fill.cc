@@ -67,7 +67,7 @@ void Fill::grow(const Done& done) {
                          .text = fmt::format(
                              "the store stopped accepting preloaded keys after {} keys ({})",
                              grouped(keys()), error),
-                         .since = timeout});
+                         .since = store_.patience(timeout)});
                prepare(first_new, done);
              });
 }

@@ -46,7 +46,7 @@ class Fill {
   // After the last segment. An error is a failure of the harness.
   void restore(const Restorer& restorer, const Callback<void>& done);
   void set_sessions(FillSessions sessions) { store_.set_sessions(std::move(sessions)); }
-  void hurry() { store_.hurry(); }
+  void hurry_while(std::function<bool()> has_failed) { store_.hurry_while(std::move(has_failed)); }
   void stop() { store_.stop(); }  // records what is proven; no `done` runs after it has returned
 
   int64_t keys();

@@ -72,9 +72,11 @@ class FillStore {
   void stop();  // calls the last function of on_stop(); nothing is called back after it
   void on_stop(std::function<void()> last_words) { last_words_ = std::move(last_words); }
   bool is_stopped() const { return stopped_; }
-  // Once the run has failed, no wait for the store needs to be long enough to prove anything.
-  void hurry() { patience_ = seconds(2); }
-  Nanos patience(Nanos timeout) const { return std::min(timeout, patience_); }
+  // Once the run has failed, no wait for the store needs to be long enough to prove an outage.
+  void hurry_while(std::function<bool()> has_failed) { has_failed_ = std::move(has_failed); }
+  Nanos patience(Nanos timeout) const {
+    return has_failed_ && has_failed_() ? std::min(timeout, seconds(2)) : timeout;
+  }
   void reconnect();  // while no request is open
 
   void adopt(FillKey place, Symbol key, KeySize size);
@@ -135,7 +137,7 @@ class FillStore {
   std::vector<Nanos> rests_until_;  // by node
   int turn_ = 0;
   int64_t loaded_ = 0, changes_ = 0;
-  Nanos patience_ = kNever;
+  std::function<bool()> has_failed_;
   std::function<void()> last_words_;
   bool stopped_ = false;
 };

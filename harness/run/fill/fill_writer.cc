@@ -20,7 +20,7 @@ class FillWriter : public std::enable_shared_from_this<FillWriter> {
 
  private:
   bool has_work() const {
-    return store_.now() < progress_ + request_.timeout &&
+    return store_.now() < progress_ + store_.patience(request_.timeout) &&
            (!left_.empty() ||
             (store_.size() < request_.size && (store_.now() < request_.end || store_.size() == 0)));
   }

@@ -70,9 +70,13 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
            store_.now() - store_.patience(request_.timeout) >= pass.failures.since();
   }
 
+  // A copy that answers gets its whole time, which tells a lost write from a late one.
   bool has_timed_out() const {
-    return store_.now() >= std::min(changed_ + store_.patience(request_.timeout),
-                                    progress_ + request_.timeout * kChangingTimeouts) ||
+    const bool is_served =
+        std::ranges::all_of(passes_, [](const Pass& pass) { return pass.unserved.empty(); });
+    const Nanos timeout = is_served ? request_.timeout : store_.patience(request_.timeout);
+    return store_.now() >=
+               std::min(changed_ + timeout, progress_ + request_.timeout * kChangingTimeouts) ||
            std::ranges::any_of(passes_, [this](const Pass& pass) { return fails_mostly(pass); });
   }
 

@@ -204,6 +204,7 @@ struct Design {
   bool refuses_largest_value = false;  // and leaves the first such write unanswered
   bool joins_hang = false;             // from the second one on, after a change of leader
   bool never_joins = false;            // as if its commands were wrong
+  bool joiners_panic = false;          // a node that has lost its data aborts at each start
   NonVoters non_voters = {};
   bool changes_members = false;  // and loses some requests for that
   bool rejoins = false;          // a removed node that still runs comes back by itself

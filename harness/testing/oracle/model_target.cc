@@ -1,5 +1,8 @@
 #include "harness/testing/oracle/model_target.h"
 
+#include <algorithm>
+#include <csignal>
+
 #include "checkers/claims/claims.h"
 #include "checkers/history/fill_records.h"
 #include "checkers/history/vocabulary.h"
@@ -179,8 +182,10 @@ class ModelTarget final : public Target,
     return groups;
   }
   std::string simulated_program() const override { return kModelTarget; }
-  std::unique_ptr<sim::Process> boot(const std::vector<std::string>&,
+  std::unique_ptr<sim::Process> boot(const std::vector<std::string>& arguments,
                                      sim::Machine& machine) const override {
+    if (design_.joiners_panic && std::ranges::count(arguments, "--join") > 0)
+      throw sim::ProcessExit({.signal = SIGABRT}, "");
     return std::make_unique<ModelProcess>(store_on(machine.world().loop), machine);
   }
 
@@ -194,8 +199,8 @@ class ModelTarget final : public Target,
   void add(const Contact& contact, const NodeInfo& member, Callback<void> done) override {
     change(contact, member, &Replication::add_member, done);
   }
-  Result<DaemonSpec> joining_daemon(const Layout& layout, const NodeInfo& node) const override {
-    return daemon(layout, node);
+  Result<DaemonSpec> joining_daemon(const Layout&, const NodeInfo&) const override {
+    return DaemonSpec{.argv = {kModelTarget, "--join"}};
   }
   bool is_observed() const override {
     // Only a described store chooses its voters, and its `list` is always observed.

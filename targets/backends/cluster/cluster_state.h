@@ -79,6 +79,8 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
     std::vector<std::pair<NodeFault, Nanos>> past;  // since its start; when each ended
     bool fell = false;                              // ended by itself under one of them
     bool asked = false;                             // the last end
+    bool crashed = false;                           // and was not started since
+    int panics_while_out = 0;                       // of its last processes, in a row
     bool shutting_down = false;                     // this process has been asked to end in order
     bool starting = false;
     bool start_is_doomed = false;  // its process has ended, so a later start must not join it
@@ -152,6 +154,7 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
 
   bool is_closing() const override { return closing; }
   bool has_process(int node) const override { return members[node].running; }
+  bool has_crashed(int node) const override { return members[node].crashed; }
   int leader(int group) const override { return options.hooks.leader(group); }
   Contact contact(int node) override {
     return {loop, layout, layout.nodes[node], members[node].hand->agent()};

@@ -68,7 +68,7 @@ void ClusterState::spawn(int node, const Callback<void>& done) {
     member.restart = Restart::kNone;
     if (!pid) return done(environment_error(self->name(node) + ": " + pid.error().message));
     member.running = true;
-    member.fell = member.shutting_down = false;
+    member.fell = member.crashed = member.shutting_down = false;
     member.past.clear();
     member.past_own = {};
     ++member.starts;
@@ -212,6 +212,7 @@ void ClusterState::wipe(int node, const Callback<void>& done) {
   if (members[node].starting && !members[node].running)
     return answer<void>(done, environment_error(name(node) + " is starting"));
   members[node].wiped = true;
+  members[node].panics_while_out = 0;
   kill(node, [self = shared_from_this(), node, done](const Result<Effect>& killed) {
     if (!killed) return done(killed.error());
     self->erase(node, self->changes_of(node).members_with(node), done);

@@ -39,7 +39,7 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
  private:
   void step() {
     if (progress_.stage >= goal_) return succeed();
-    if (hosts_->is_closing() || changes_.loop_.now() >= limit_) return give_up();
+    if (hosts_->is_closing() || changes_.loop_.now() >= limit_) return time_out();
     switch (progress_.stage) {
       case Stage::kLeaving:
         return leave();
@@ -155,6 +155,8 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
   }
 
   void start() {
+    if (std::exchange(has_started_, true) && hosts_->has_crashed(member_.index))
+      return give_up_on(member_.index);
     progress_.adds_from = changes_.loop_.now() + kAddAgainAfter;
     hosts_->start_joining(member_.index, [self = shared_from_this()](const Result<Effect>& seen) {
       if (seen && seen->bit) return self->step_after(Nanos{});
@@ -179,6 +181,7 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
     const auto next = std::ranges::upper_bound(nodes, asked_);
     asked_ = next == nodes.end() ? nodes.front() : *next;
     ++asked_since_agreement_;
+    if (asked_ != member_.index && hosts_->has_crashed(asked_)) return give_up_on(asked_);
     const Contact contact = hosts_->contact(asked_);
     if (!hosts_->has_process(asked_))
       return retry(is_up() || asked_ != member_.index ? contact.info.name + " is not running"
@@ -247,14 +250,24 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
                              promoted_ ? "was promoted from learner, " : "")});
   }
 
-  void give_up() {
+  // The crash is the finding, so the change does not count as one that hangs.
+  void give_up_on(int crashed) {
+    last_obstacle_ = changes_.layout_.nodes[crashed].name + " has crashed";
+    give_up(ActionOutcome::kFailed);
+  }
+
+  void time_out() {
+    const bool hangs = progress_.stage >= Stage::kWiped && !hosts_->is_closing();
+    give_up(hangs ? ActionOutcome::kTimedOut : ActionOutcome::kFailed);
+  }
+
+  void give_up(ActionOutcome outcome) {
     const char* missing = progress_.stage == Stage::kLeaving   ? "removed"
                           : progress_.stage == Stage::kRemoved ? "wiped"
                                                                : "added";
-    const bool hangs = progress_.stage >= Stage::kWiped && !hosts_->is_closing();
     done_(
         Effect{.evidence = fmt::format("{} was not {}: {}", member_.name, missing, last_obstacle_),
-               .outcome = hangs ? ActionOutcome::kTimedOut : ActionOutcome::kFailed});
+               .outcome = outcome});
   }
 
   MemberChanges& changes_;
@@ -269,7 +282,7 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
   size_t asked_since_agreement_ = changes_.nodes_.size;
   MemberList agreed_;
   Nanos add_again_;
-  bool start_failed_ = false;
+  bool has_started_ = false, start_failed_ = false;
   bool promoted_ = false;
   std::string last_obstacle_ = "the run has ended";
 };

@@ -1,7 +1,8 @@
 // Takes nodes out of a group and brings them back as new, empty members, one change at a time.
 //
 // On the Loop's thread. Every step is repeated until the voters confirm it, because other
-// faults may be active. A change that runs out of time is resumed by the next rejoin().
+// faults may be active. A change that runs out of time, or needs a node that has crashed, is
+// resumed by the next rejoin().
 #pragma once
 
 #include <cstdint>
@@ -23,6 +24,7 @@ class MemberHosts {
   virtual ~MemberHosts() = default;
   virtual bool is_closing() const = 0;
   virtual bool has_process(int node) const = 0;  // also a paused one
+  virtual bool has_crashed(int node) const = 0;  // as the history says, and it is still down
   virtual int leader(int group) const = 0;
   virtual Contact contact(int node) = 0;
   virtual void stop(int node, const Callback<Effect>& done) = 0;  // kills the node's processes

@@ -35,6 +35,8 @@ struct NodeClusterOptions {
     // Instead, if it will be restarted: Daemons::restart_delay.
     std::function<void(int node, int code)> exited_as_planned = [](int, int) {};
     std::function<void(int node, std::string_view line)> logged;
+    // Whether its log has had a grave finding since this was last asked.
+    std::function<bool(int node)> has_panicked = [](int) { return false; };
     std::function<void(const std::string& what)> awaited = [](const std::string&) {};  // by a slow set-up
     std::function<void(int node, const std::string& text)> diagnosed;  // Target::diagnosis
     std::function<void(int node, const std::string& output)> command_failed =

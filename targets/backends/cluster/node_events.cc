@@ -81,7 +81,12 @@ void ClusterState::note_exit(int node, ProcessEnd end, bool asked) {
   member.running = member.paused = false;
   member.asked = asked;
   member.last_end = end;
-  const bool struck = member.falls(end) || is_out(node);
+  // A node that is out of its group may stop for that reason, but not panic at every start.
+  constexpr int kPanicsMax = 3;
+  const bool panics = (options.hooks.has_panicked(node) || is_program_error(end)) && !asked &&
+                      is_out(node) && member.faults.empty() && member.own_faults.empty();
+  member.panics_while_out = panics ? member.panics_while_out + 1 : 0;
+  const bool struck = member.falls(end) || (is_out(node) && member.panics_while_out < kPanicsMax);
   const bool falls = struck || !member.allow_exit.empty();
   if (!asked && !falls && !closing && plan_restart(node, end))
     return options.hooks.exited_as_planned(node, end.code);
@@ -94,7 +99,8 @@ void ClusterState::note_exit(int node, ProcessEnd end, bool asked) {
     allowed_by = falls ? *member.allow_exit.begin() : member.past_own.kind;
   member.fell |= (falls || late) && !asked;
   const bool as_asked = (asked || closing) && !(member.shutting_down && is_program_error(end));
-  options.hooks.exited(node, end.code, end.signal, as_asked || falls || late, allowed_by);
+  member.crashed = !as_asked && !falls && !late;
+  options.hooks.exited(node, end.code, end.signal, !member.crashed, allowed_by);
   // Nobody will end that fault any more. What becomes of the start shows as with any other.
   if (late && !asked) pick_up(node, {}, [](const auto&) {});
 }
