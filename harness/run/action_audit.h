@@ -18,6 +18,7 @@ class ActionAudit {
 
   // Takes every call of the run, and returns it as the history should have it.
   ActionCall note(ActionCall call);
+  bool leaves_work() const { return !calls_.empty(); }  // for the audit, or for a restore
   void run(Cluster& cluster, std::function<void()> done);
   bool has_called() const { return !calls_.empty() && calls_.back().in_audit; }
   std::string activity() const;  // for the progress line; empty if none is being called

@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "checkers/foreign/checking.h"
+#include "results/assessment/findings.h"
 #include "results/files/known_failures.h"
 #include "targets/api/target.h"
 
@@ -17,6 +18,9 @@ struct Tolerance {
   std::string test_case;
 
   bool covers(const Verdict& run) const;  // all of its violations
+  bool is_empty() const;
+  // Of an unfinished history: the findings that no entry can excuse, however the run goes on.
+  std::vector<RunFinding> surely_new(const Checked& prefix) const;
 };
 
 class InterimCheck {

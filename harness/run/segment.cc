@@ -12,6 +12,8 @@ namespace {
 constexpr int64_t kChainLength = 1000;          // compared over all members at the end
 constexpr Nanos kConvergenceMin = seconds(5);   // after the last operation
 constexpr Nanos kOutageMeasured = seconds(15);  // past its limit
+constexpr Nanos kOutageSettled = seconds(3);    // likewise: what could excuse it has been recorded
+constexpr Nanos kTriagePause = seconds(3);
 
 }  // namespace
 
@@ -19,14 +21,15 @@ constexpr Nanos kOutageMeasured = seconds(15);  // past its limit
 std::span<const Segment::Stage> Segment::stages() {
   static constexpr Stage kStages[] = {
       {"filling the store", nullptr, &Fill::grow},
-      {"load and faults", &Segment::play,
-       nullptr},  // and heal, recovery, final reads, the audit's writes
-      {"asking through a new client program", &Segment::repeat_failed_reads, nullptr},
-      {"reading the preloaded keys back", nullptr, &Fill::sweep},
+      // And heal, recovery, final reads, the audit's writes.
+      {"load and faults", &Segment::play, nullptr, true},
+      {"asking through a new client program", &Segment::repeat_failed_reads, nullptr, true},
+      {"reading the preloaded keys back", nullptr, &Fill::sweep, true},
       {"checking the operations on preloaded keys", nullptr, &Fill::audit},
       {"waiting for nodes that restart", &Segment::await_restarts, nullptr},
       {"waiting for the nodes to converge", &Segment::await_convergence, nullptr},
-      {"comparing the replicas", &Segment::compare_replicas, nullptr},
+      {"comparing the replicas", &Segment::compare_replicas, nullptr, true},
+      {"checking the history so far", &Segment::check_before_audits, nullptr},
       {"calling the actions again", &Segment::call_actions, nullptr},
       {"reading after the actions", &Segment::read_after_actions, nullptr},
       {"reading a sample of the preloaded keys", nullptr, &Fill::read_sample}};
@@ -69,6 +72,7 @@ void Segment::next_stage() {
     stage_ = static_cast<int>(stages().size()) - 1;
   if (++stage_ == std::ssize(stages())) return done_();
   const Stage& stage = stages()[stage_];
+  if (fails_fast() && !stage.completes_witness) return next_stage();
   clients_.set_fill_stage(stage.of_fill != nullptr);
   if (stage.run != nullptr) return (this->*stage.run)();
   if (cluster_.fill() == nullptr) return next_stage();
@@ -137,6 +141,7 @@ StoryParts Segment::story_parts(size_t place) {
                    .on_phase = [](std::string_view) {},
                    .load_is_over = [this] { return load_is_over(); },
                    .is_blocked = [this] { return is_blocked_; },
+                   .has_proof = [this] { return proof_.has_value(); },
                    .is_down =
                        [this](int node) {
                          return cluster_.has_crashed(node) || cluster_.have_most_crashed();
@@ -203,12 +208,47 @@ void Segment::enter(std::string_view phase) {
   ask_whether_blocked();
 }
 
-// The load ends here, as if its time were over.
+bool Segment::seeks_proof() const {
+  return plan_.spec.fail_fast && !proof_ && !is_cut_short_ && !cluster_.is_closing() &&
+         stage_ < std::ssize(stages());
+}
+
 void Segment::proven(const ProvenAnomaly& proof) {
-  if (!plan_.spec.fail_fast || !has_begun_load() || part_ != StoryPart::kLoad || is_cut_short_ ||
-      proof_)
-    return;
+  if (!seeks_proof()) return;
+  if (tolerance_.is_empty()) return fail_fast(proof);
+  if (!std::exchange(has_suspect_, true)) next_triage_ = loop_.now();
+}
+
+// Only a whole check names a violation. A new one may follow a known one, so the check is repeated,
+// with pauses that grow as its cost does.
+void Segment::ask_whether_known() {
+  if (loop_.now() < next_triage_ || !seeks_proof()) return;
+  next_triage_ = kNever;
+  if (const WorkloadProgram* program = plan_.workload_program(); program && !triage_program_)
+    triage_program_ = program->another();
+  cluster_.recorder().flush();
+  triage_.begin(history_, {.program = triage_program_.get()},
+                [this](const Result<Checked>& checked) {
+                  next_triage_ = loop_.now() + std::max(kTriagePause, cluster_.history_time() / 4);
+                  take_new_violation(checked);
+                });
+}
+
+void Segment::take_new_violation(const Result<Checked>& checked) {
+  if (!checked || !seeks_proof()) return;
+  // Only the whole history tells whether a stale read had a lease.
+  const bool has_leases = plan_.target->claims().leased_reads;
+  for (const RunFinding& finding : tolerance_.surely_new(*checked))
+    if (finding.status == Status::kInvalid && (finding.is_crash() || !has_leases))
+      return fail_fast({.checker = finding.check,
+                        .index = cluster_.recorder().lines() - 1,
+                        .time = std::min(finding.time, checked->history.end_time())});
+}
+
+// The load ends here, as if its time were over.
+void Segment::fail_fast(const ProvenAnomaly& proof) {
   proof_ = proof;
+  if (cluster_.fill() != nullptr) cluster_.fill()->stop_growing();
   observer_.note_proof(proof);
   const std::string key(proof.key.text());
   console_.note("fail-fast: the violation" + (key.empty() ? "" : " on " + key) + " at " +
@@ -219,6 +259,7 @@ void Segment::proven(const ProvenAnomaly& proof) {
 
 void Segment::see(const Op& line) {
   if (cluster_.fill() != nullptr) cluster_.fill()->see(line);
+  ask_whether_known();
   if (!line.process.is_client()) return;
   if (line.type == OpType::kInvoke) {
     // Probes go on while the load rests.
@@ -248,8 +289,12 @@ void Segment::explain_first_failures(const Op& completion) {
 // Each wait of a segment's end is long enough to prove an outage, and one proof is enough.
 void Segment::ask_whether_blocked() {
   const Nanos failing = streaks_.longest();
-  if (loop_.now() < next_check_ || (part_ == StoryPart::kLoad && loop_.now() < load_due_end_) ||
-      failing <= gap_max_ + (part_ == StoryPart::kFinal ? Nanos{} : kOutageMeasured))
+  // A client program may turn out to be stuck only once the store serves again.
+  const bool is_eager = plan_.spec.fail_fast && plan_.target->client_programs() == nullptr;
+  const Nanos margin = is_eager ? kOutageSettled : kOutageMeasured;
+  if (loop_.now() < next_check_ ||
+      (part_ == StoryPart::kLoad && loop_.now() < load_due_end_ && !is_eager) ||
+      failing <= gap_max_ + (part_ == StoryPart::kFinal ? Nanos{} : margin))
     return;
   next_check_ = kNever;
   cluster_.recorder().flush();
@@ -257,7 +302,7 @@ void Segment::ask_whether_blocked() {
                [this, failing](const Result<Checked>& checked) {
                  if (!checked || checked->verdict.progress != Progress::kBlocked)
                    return void(next_check_ = loop_.now() + std::max(seconds(2), failing / 10));
-                 if (tolerance_.covers(checked->verdict)) return;  // it must hide nothing
+                 if (tolerance_.surely_new(*checked).empty()) return;  // it must hide nothing
                  is_blocked_ = true;
                  console_.detail(format_point(loop_.now()) + ": the outage is proven");
                  ask_again();
@@ -289,7 +334,7 @@ void Segment::await_convergence() {
     Nanos limit = stage_began_ + kConvergenceMin;
     if (!has_failed())
       limit = std::max(limit, audit.end(phase_began_, observer_.view().progress_by(loop_.now())));
-    if (is_cut_short_ || cluster_.has_crashed_node()) limit = {};
+    if (is_cut_short_ || fails_fast() || cluster_.has_crashed_node()) limit = {};
     if (!observer_.converged() && loop_.now() < limit) return false;
     has_diverged_ = !observer_.converged();
     next_stage();
@@ -299,6 +344,17 @@ void Segment::await_convergence() {
 
 void Segment::compare_replicas() {
   observer_.record_chains(plan_.in_process ? 0 : kChainLength, [this] { next_stage(); });
+}
+
+// No monitor follows the final reads, and a check is much quicker than audits and restores.
+void Segment::check_before_audits() {
+  if (!seeks_proof() || has_failed() || !actions_.leaves_work()) return next_stage();
+  cluster_.recorder().flush();
+  last_check_.begin(history_, {.program = plan_.workload_program()},
+                    [this](const Result<Checked>& checked) {
+                      take_new_violation(checked);
+                      next_stage();
+                    });
 }
 
 void Segment::call_actions() {

@@ -23,7 +23,8 @@ class Segment {
   void cut_short();
 
   void acted(const ActionCall& call);
-  void proven(const ProvenAnomaly& proof);  // with --fail-fast, that ends the load
+  // With --fail-fast, only what completes its witness follows, unless it may be a known failure.
+  void proven(const ProvenAnomaly& proof);
 
   const Plan& plan() const { return plan_; }
   Nanos deadline() const { return origin() + plan_.spec.deadline; }
@@ -42,6 +43,7 @@ class Segment {
     const char* activity;
     void (Segment::*run)();
     void (Fill::*of_fill)(const Fill::Done&);  // instead; left out if there is no fill
+    bool completes_witness = false;            // so --fail-fast does not leave it out
   };
   enum class StoryPart : uint8_t { kLoad, kRecovery, kFinal };
 
@@ -54,6 +56,7 @@ class Segment {
   void await_restarts();
   void await_convergence();
   void compare_replicas();
+  void check_before_audits();
   void call_actions();
   void read_after_actions();
 
@@ -62,6 +65,11 @@ class Segment {
   void see(const Op& line);
   void explain_first_failures(const Op& completion);
   void ask_whether_blocked();
+  bool seeks_proof() const;
+  bool fails_fast() const { return plan_.spec.fail_fast && (proof_ || is_blocked_); }
+  void fail_fast(const ProvenAnomaly& proof);
+  void ask_whether_known();
+  void take_new_violation(const Result<Checked>& checked);
   const Plan& plan_at(size_t place) const { return place == 0 ? plan_ : plan_.beside[place - 1]; }
   std::unique_ptr<Runner> make_runner(size_t place);
   StoryParts story_parts(size_t place);
@@ -92,6 +100,10 @@ class Segment {
   FailureStreaks streaks_;
   InterimCheck check_{loop_, plan_.is_simulated()};
   Nanos next_check_;
+  std::shared_ptr<WorkloadProgram> triage_program_;  // the plan's is busy with the load
+  InterimCheck triage_{loop_, plan_.is_simulated()}, last_check_{loop_, plan_.is_simulated()};
+  Nanos next_triage_ = kNever;
+  bool has_suspect_ = false;
   bool has_explained_ = false;
   std::optional<ProvenAnomaly> proof_;
   bool is_blocked_ = false, has_diverged_ = false, ended_by_crash_ = false, is_cut_short_ = false;

@@ -293,17 +293,23 @@ class Story {
                                  .node_of_worker = plan_.nodes_of_workers(plan_.concurrency),
                                  .limit = limit_};
     Gen load = limit_ ? std::make_unique<Traffic>(limited, rng_.stream("recovery"), workload()) : paced("recovery");
-    return clients(until_recovered(recovery_wait(), in_phase("recovery", std::move(load))));
+    Gen recovery = clients(until_recovered(recovery_wait(), in_phase("recovery", std::move(load))));
+    if (!plan_.workload->has_plain_registers() || reads_may_lag()) return recovery;
+    // Its writes would replace what the final reads need to tell lost data from a stale read.
+    return gen::until([has_proof = parts_.has_proof](Nanos) { return has_proof(); }, std::move(recovery));
+  }
+
+  // Stale reads may lag alike on all nodes, which would look like a lost write. Not so in
+  // a log, whose readers wait for the last acknowledged record, or in a transaction's snapshot.
+  bool reads_may_lag() const {
+    const auto needs_no_pause = [](Symbol op) { return op == f::log_append || op == f::log_poll || is_multi_step(op); };
+    return !plan_.target->claims().linearizable_reads() && !std::ranges::all_of(parts_.workload.ops(), needs_no_pause);
   }
 
   // Whatever answers from copies is given time for the last changes to come.
   Gen final_reads() const {
     std::vector<Gen> phases;
-    // Stale reads may lag alike on all nodes, which would look like a lost write. Not so in
-    // a log, whose readers wait for the last acknowledged record, or in a transaction's snapshot.
-    const auto needs_no_pause = [](Symbol op) { return op == f::log_append || op == f::log_poll || is_multi_step(op); };
-    const bool may_lag = !plan_.target->claims().linearizable_reads() &&
-                         !std::ranges::all_of(parts_.workload.ops(), needs_no_pause);
+    const bool may_lag = reads_may_lag();
     if (plan_.starts_nodes || may_lag) phases.push_back(gen::sleep(may_lag ? recovery_.gap_max : kQuiet));
     // With a margin for the store's clock.
     if (const Nanos life = plan_.own_workload ? plan_.own_workload->design().key_life : Nanos{}; life > Nanos{})

@@ -26,6 +26,7 @@ struct StoryParts {
   std::function<void(std::string_view phase)> on_phase;
   std::function<bool()> load_is_over = [] { return false; };  // before its time
   std::function<bool()> is_blocked = [] { return false; };    // as is proven
+  std::function<bool()> has_proof = [] { return false; };     // --fail-fast ends the run
   std::function<bool(int node)> is_down = [](int) { return false; };  // it or most nodes crashed
   std::function<bool()> doubts_client = [] { return false; };  // the load must go on undisturbed
   std::function<void(std::function<void()> done)> before_final_reads = {};

@@ -58,7 +58,7 @@ void Fill::grow(const Done& done) {
   const Nanos began = store_.now(), timeout = recovery_times(plan_).audit.timeout;
   const Nanos end =
       spec.fill_time || spec.soak ? began + spec.fill_time.value_or(spec.time_limit) : kNever;
-  write_fill(store_, {.size = segment_->fill_goal, .end = end, .timeout = timeout},
+  write_fill(store_, {segment_->fill_goal, end, timeout, [this] { return !may_grow_; }},
              [=, this, first_new = store_.ledger().size()](const std::string& error) {
                stalled_ = error;
                writing_time_ += store_.now() - began;

@@ -47,6 +47,7 @@ class Fill {
   void restore(const Restorer& restorer, const Callback<void>& done);
   void set_sessions(FillSessions sessions) { store_.set_sessions(std::move(sessions)); }
   void hurry_while(std::function<bool()> has_failed) { store_.hurry_while(std::move(has_failed)); }
+  void stop_growing() { may_grow_ = false; }
   void stop() { store_.stop(); }  // records what is proven; no `done` runs after it has returned
 
   int64_t keys();
@@ -79,6 +80,7 @@ class Fill {
   std::string stalled_;
   Nanos writing_time_, written_at_;
   FillKey swept_to_ = 0;
+  bool may_grow_ = true;
 };
 
 }  // namespace assay

@@ -10,7 +10,7 @@ namespace {
 class FillWriter : public std::enable_shared_from_this<FillWriter> {
  public:
   FillWriter(FillStore& store, WriteRequest request, std::function<void(std::string)> done)
-      : store_(store), request_(request), done_(std::move(done)) {}
+      : store_(store), request_(std::move(request)), done_(std::move(done)) {}
 
   void tick() {
     pump();
@@ -20,9 +20,9 @@ class FillWriter : public std::enable_shared_from_this<FillWriter> {
 
  private:
   bool has_work() const {
+    const bool has_time = store_.now() < request_.end && !request_.is_over();
     return store_.now() < progress_ + store_.patience(request_.timeout) &&
-           (!left_.empty() ||
-            (store_.size() < request_.size && (store_.now() < request_.end || store_.size() == 0)));
+           (!left_.empty() || (store_.size() < request_.size && (has_time || store_.size() == 0)));
   }
 
   // Where time decides the size, keys must not be written faster than they can be read back.
@@ -78,9 +78,8 @@ class FillWriter : public std::enable_shared_from_this<FillWriter> {
 }  // namespace
 
 void write_fill(FillStore& store, WriteRequest request, std::function<void(std::string)> done) {
-  store.after({}, [writer = std::make_shared<FillWriter>(store, request, std::move(done))] {
-    writer->tick();
-  });
+  store.after({}, [writer = std::make_shared<FillWriter>(store, std::move(request),
+                                                         std::move(done))] { writer->tick(); });
 }
 
 }  // namespace assay

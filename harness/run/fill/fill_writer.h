@@ -10,6 +10,7 @@ struct WriteRequest {
   int64_t size = 0;
   Nanos end = kNever;
   Nanos timeout = {};  // without an acknowledgement
+  std::function<bool()> is_over;  // before its end
 };
 
 // The result is the last error if the time ran out, and otherwise empty.
