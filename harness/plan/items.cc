@@ -83,7 +83,8 @@ ItemSet planned_items(const Plan& plan) {
     if (group.shard > 0) items.insert(item::named_shard(group.name));
   if (plan.fill.keys > 0) {
     for (const StoreView& view : plan.target->views()) items.insert(item::view(view.name));
-    for (const auto& [action, claims] : plan.fill.backups) items.insert(item::restore(action));
+    for (const auto& [action, claims] : plan.fill.backups)
+      if (!is_covered(plan, item::restore(action))) items.insert(item::restore(action));
     if (std::ranges::count(plan.target->ops(), f::load) > 0)
       items.insert({ItemKind::kOperation, std::string(f::load.text())});
   }
@@ -98,6 +99,10 @@ ItemSet planned_items(const Plan& plan) {
       items.insert(goal.item);
   if (!plan.pacing->partitions.empty()) items.insert(item::kSendOnly);
   return items;
+}
+
+bool is_covered(const Plan& plan, const ItemId& item) {
+  return !plan.spec.soak && std::ranges::count(plan.spec.covered, item.text()) > 0;
 }
 
 ItemId item_of(const Nemesis& nemesis, const Plan& plan) {

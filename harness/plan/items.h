@@ -11,6 +11,9 @@ ItemSet planned_items(const Plan& plan);
 // Those of them that the run's settings decide.
 ItemSet configured_items(const Plan& plan);
 
+// By another run, so this one may leave out its audit or restore. A soak leaves out nothing.
+bool is_covered(const Plan& plan, const ItemId& item);
+
 ItemId item_of(const Nemesis& nemesis, const Plan& plan);
 
 // The selector that is sure to hit a group's leader, such as "shard2.leader".

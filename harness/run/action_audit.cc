@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "checkers/base/formatting.h"
+#include "checkers/history/vocabulary.h"
+#include "harness/plan/items.h"
 #include "harness/plan/recovery.h"
 #include "nemesis/victims.h"
 
@@ -10,13 +12,45 @@ namespace assay {
 
 ActionCall ActionAudit::note(ActionCall call) {
   call.in_audit = cluster_ != nullptr;
+  if (!call.is_done()) suspect_.insert(call.kind);
   return calls_.emplace_back(std::move(call));
+}
+
+// An action counts as under way until its stop, because its work may outlast the call.
+void ActionAudit::see(const Op& line) {
+  if (line.process != kNemesis) return;
+  if (line.value.bool_or("healed", false)) in_force_.erase(std::string(stopped_fault(line.f)));
+  if (const std::string_view kind = started_fault(line.f); !kind.empty()) in_force_.emplace(kind);
+  if (in_force_.size() > 1) suspect_.insert(in_force_.begin(), in_force_.end());
+}
+
+bool ActionAudit::is_spared(const std::string& kind, const ItemId& item) const {
+  return is_covered(plan_, item) && !suspect_.contains(kind);
+}
+
+// The audit may have to supply the backup for a restore.
+bool ActionAudit::needs_audit(const std::string& kind) const {
+  return !is_spared(kind, {ItemKind::kAction, kind}) ||
+         (plan_.fill.backups.contains(kind) && !is_spared(kind, item::restore(kind)));
+}
+
+bool ActionAudit::leaves_work() const {
+  return std::ranges::any_of(calls_,
+                             [this](const ActionCall& call) { return needs_audit(call.kind); });
+}
+
+std::set<std::string> ActionAudit::spared_restores() const {
+  std::set<std::string> kinds;
+  for (const auto& [kind, claims] : plan_.fill.backups)
+    if (is_spared(kind, item::restore(kind))) kinds.insert(kind);
+  return kinds;
 }
 
 void ActionAudit::run(Cluster& cluster, std::function<void()> done) {
   cluster_ = &cluster;
   done_ = std::move(done);
-  for (const auto& fault : plan_.own_faults) add_tasks(*fault);
+  for (const auto& fault : plan_.own_faults)
+    if (needs_audit(std::string(fault->kind()))) add_tasks(*fault);
   next();
 }
 

@@ -1,11 +1,15 @@
 // Runs each action of a run once more, to see that no fault has broken it for good. This follows
 // the final reads, because an action may repair what they look for. On the Loop's thread.
+//
+// What another run has covered (TestSpec::covered) is left out, unless a call failed or a fault met
+// the action in this one.
 #pragma once
 
 #include <deque>
 #include <functional>
 #include <set>
 
+#include "checkers/claims/item_id.h"
 #include "checkers/history/action_calls.h"
 #include "harness/plan/plan.h"
 
@@ -18,7 +22,9 @@ class ActionAudit {
 
   // Takes every call of the run, and returns it as the history should have it.
   ActionCall note(ActionCall call);
-  bool leaves_work() const { return !calls_.empty(); }  // for the audit, or for a restore
+  void see(const Op& line);                       // every line of the history
+  bool leaves_work() const;                       // for the audit, or for a restore
+  std::set<std::string> spared_restores() const;  // by action
   void run(Cluster& cluster, std::function<void()> done);
   bool has_called() const { return !calls_.empty() && calls_.back().in_audit; }
   std::string activity() const;  // for the progress line; empty if none is being called
@@ -37,6 +43,8 @@ class ActionAudit {
     bool is_declared = false;  // with `once`
   };
 
+  bool is_spared(const std::string& kind, const ItemId& item) const;
+  bool needs_audit(const std::string& kind) const;
   void add_tasks(const Nemesis& action);
   Nanos patience_with(const Task& task) const;
   void next();
@@ -50,6 +58,7 @@ class ActionAudit {
   std::function<void()> done_;
   std::vector<ActionCall> calls_;
   std::deque<Task> tasks_;
+  std::set<std::string> in_force_, suspect_;  // kinds; the latter were met by another, or failed
 };
 
 }  // namespace assay

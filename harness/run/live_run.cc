@@ -119,7 +119,8 @@ class LiveRun::Impl {
     if (cluster_.fill() == nullptr || segment_->has_failed()) return finish();
     move_to(RunState::kRestoring);
     cluster_.fill()->restore({[this](Callback<void> done) { cluster_.start_daemons(std::move(done)); },
-                              [this](Callback<Verdict> done) { audit_restored(std::move(done)); }},
+                              [this](Callback<Verdict> done) { audit_restored(std::move(done)); },
+                              segment_->spared_restores()},
                              [this](const Result<void>& restored) { restored ? finish() : fail(restored.error()); });
   }
 

@@ -162,7 +162,8 @@ class UntilFutile final : public Generator {
   void taken(const Context& context, const Next& next) override { reads_->taken(context, next); }
   void update(const Context& context, Worker worker, const Op& done) override {
     reads_->update(context, worker, done);
-    since_ = done.type != OpType::kOk && is_futile_(worker) ? std::min(since_, context.now) : kNever;
+    since_ =
+        done.type != OpType::kOk && is_futile_(worker) ? std::min(since_, context.now) : kNever;
     is_over_ |= since_ <= context.now - span_;
   }
 

@@ -29,7 +29,8 @@ Gen until_recovered(RecoveryWait wait, Gen load);
 // No load, until no node lags.
 Gen until_caught_up(RecoveryWait wait);
 
-// Ends `reads` once all their requests for `span` have failed and were futile, as on a crashed node.
+// Ends `reads` once all their requests for `span` have failed and were futile, as on a crashed
+// node.
 Gen until_futile(std::function<bool(Worker)> is_futile, Nanos span, Gen reads);
 
 }  // namespace assay

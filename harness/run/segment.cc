@@ -135,21 +135,20 @@ std::unique_ptr<Runner> Segment::make_runner(size_t place) {
 }
 
 StoryParts Segment::story_parts(size_t place) {
-  StoryParts parts{.workload = *plan_at(place).load,
-                   .cluster = cluster_.nodes(),
-                   .observer = &observer_,
-                   .on_phase = [](std::string_view) {},
-                   .load_is_over = [this] { return load_is_over(); },
-                   .is_blocked = [this] { return is_blocked_; },
-                   .has_proof = [this] { return proof_.has_value(); },
-                   .is_down =
-                       [this](int node) {
-                         return cluster_.has_crashed(node) || cluster_.have_most_crashed();
-                       },
-                   .doubts_client = [this] { return clients_.is_in_doubt(); },
-                   .origin = origin(),
-                   .company = plan_.beside.empty() ? nullptr : &company_,
-                   .place = place};
+  StoryParts parts{
+      .workload = *plan_at(place).load,
+      .cluster = cluster_.nodes(),
+      .observer = &observer_,
+      .on_phase = [](std::string_view) {},
+      .load_is_over = [this] { return load_is_over(); },
+      .is_blocked = [this] { return is_blocked_; },
+      .has_proof = [this] { return proof_.has_value(); },
+      .is_down =
+          [this](int node) { return cluster_.has_crashed(node) || cluster_.have_most_crashed(); },
+      .doubts_client = [this] { return clients_.is_in_doubt(); },
+      .origin = origin(),
+      .company = plan_.beside.empty() ? nullptr : &company_,
+      .place = place};
   if (place > 0) return parts;
   parts.faults = lanes_->faults();
   parts.on_phase = [this](std::string_view phase) { enter(phase); };
@@ -259,6 +258,7 @@ void Segment::fail_fast(const ProvenAnomaly& proof) {
 
 void Segment::see(const Op& line) {
   if (cluster_.fill() != nullptr) cluster_.fill()->see(line);
+  actions_.see(line);
   ask_whether_known();
   if (!line.process.is_client()) return;
   if (line.type == OpType::kInvoke) {

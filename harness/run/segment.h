@@ -36,6 +36,7 @@ class Segment {
     return has_begun_load() ? runners_[place]->counts() : RunnerCounts{};
   }
   const std::optional<ProvenAnomaly>& proof() const { return proof_; }
+  std::set<std::string> spared_restores() const { return actions_.spared_restores(); }
   std::string activity() const;  // for the progress line
 
  private:

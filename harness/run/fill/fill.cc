@@ -274,6 +274,12 @@ void Fill::sweep_sources(SweepRequest request, size_t views_read, bool is_sample
 void Fill::restore(const Restorer& restorer, const Callback<void>& done) {
   const std::optional<KeptBackup> backup = failed_.empty() ? backups_.take() : std::nullopt;
   if (!backup) return done({});
+  const auto go_on = [=, this] {
+    site_.cluster->discard_backup(backup->call, [=, this](const Result<void>&) {
+      store_.after({}, [=, this] { restore(restorer, done); });
+    });
+  };
+  if (restorer.spared.contains(backup->call.kind)) return go_on();
   // The fault would outlast the restore, and the backup would get the blame.
   if (site_.cluster->has_unhealed_node()) {
     site_.observer.note_unchecked(
@@ -311,9 +317,7 @@ void Fill::restore(const Restorer& restorer, const Callback<void>& done) {
     record(*check);
     // A backup that failed stays, with the cluster that was made of it.
     if (check->flaw != CopyFlaw::kNone && check->flaw != CopyFlaw::kUndeclared) return done({});
-    site_.cluster->discard_backup(backup->call, [=, this](const Result<void>&) {
-      store_.after({}, [=, this] { restore(restorer, done); });
-    });
+    go_on();
   });
 }
 

@@ -26,6 +26,7 @@ class Fill {
   struct Restorer {
     std::function<void(Callback<void>)> start_cluster;
     std::function<void(Callback<Verdict>)> run_segment;
+    std::set<std::string> spared;  // the actions whose backups need none
   };
   using Done = std::function<void()>;
 

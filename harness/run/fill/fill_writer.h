@@ -9,7 +9,7 @@ struct WriteRequest {
   // Adds keys to the fill until it has so many, or until `end`.
   int64_t size = 0;
   Nanos end = kNever;
-  Nanos timeout = {};  // without an acknowledgement
+  Nanos timeout = {};             // without an acknowledgement
   std::function<bool()> is_over;  // before its end
 };
 
