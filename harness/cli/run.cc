@@ -62,7 +62,6 @@ int run_verb(RunArgs args) {
   }
   if (auto sealed = seal_settings(args.spec.target, args.spec.set); !sealed)
     return fail(sealed.error());
-  if (!known->entries.empty()) args.spec.fail_fast = false;  // the first anomaly may be a known one
   if (args.spec.bin_dir.empty()) args.spec.bin_dir = own_folder();
   args.spec.bin_dir = std::filesystem::absolute(args.spec.bin_dir).lexically_normal().string();
   Console console(options_of(args.voice));

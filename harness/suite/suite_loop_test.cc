@@ -21,9 +21,17 @@ class SuiteLoopTest : public ::testing::Test {
     CertifyRequest request{.target = target_, .profile = *parse_profile(profile, "p.json")};
     request.time_limit = request.profile.time();
     Console console({.verbosity = -1});
-    const auto result = run_loop(request, {.folder = folder_.path(), .jobs = 1, .policy = {.explores = true}}, executor, console);
+    const auto result =
+        run_loop(request, {.folder = folder_.path(), .jobs = 1, .policy = {.explores = true}},
+                 executor, console);
     EXPECT_TRUE(result.ok()) << result.error().message;
     return make_certificate(request, result->suite, result->records, {}, result->budget);
+  }
+
+  // The scripted verdicts reach no goal.
+  static std::vector<TestCase> without_make_ups(std::vector<TestCase> runs) {
+    std::erase_if(runs, [](const TestCase& run) { return run.id.starts_with("a.make-up"); });
+    return runs;
   }
 
   static std::string details(const Certificate& certificate) {
@@ -77,11 +85,11 @@ TEST_F(SuiteLoopTest, NeitherAViolationNorAnUndecidedHistoryIsReplaced) {
 TEST_F(SuiteLoopTest, ARunOfTheSearchCountsOnlyByItsViolationsOrItsUndecidedSafety) {
   const auto verdict_after = [&](const std::optional<Verdict>& in_search) {
     ScriptedExecutor executor([&](const TestCase& run, const RunAttempt&) {
-      return run.id == "a" ? Verdict{} : in_search;
+      return run.id == "a.round2" ? in_search : Verdict{};
     });
     std::filesystem::remove(cells_path(folder_.path()));
     const Certificate made = run(R"({"rounds": 2, "cases": [{"name": "a"}]})", executor);
-    EXPECT_EQ(executor.started.size(), 2U);
+    EXPECT_EQ(without_make_ups(executor.started).size(), 2U);
     return std::pair(made.verdict(), count_search(made).dropped);
   };
   const Status alone = verdict_after(Verdict{}).first;
@@ -90,8 +98,9 @@ TEST_F(SuiteLoopTest, ARunOfTheSearchCountsOnlyByItsViolationsOrItsUndecidedSafe
   EXPECT_EQ(verdict_after(Verdict{.progress = Progress::kUnknown}), dropped);
   EXPECT_EQ(verdict_after(std::nullopt), dropped);
   EXPECT_EQ(verdict_after(Verdict{.safety = Safety::kUnknown}).first, Status::kUnknown);
-  EXPECT_EQ(verdict_after(testing_evidence::run_with({testing_evidence::violation("durable")})).first,
-            Status::kInvalid);
+  EXPECT_EQ(
+      verdict_after(testing_evidence::run_with({testing_evidence::violation("durable")})).first,
+      Status::kInvalid);
 }
 
 TEST_F(SuiteLoopTest, AFullDiskStopsTheSuiteButAViolationStands) {
@@ -133,18 +142,19 @@ TEST_F(SuiteLoopTest, WrittenCasesGetNewSeedsUntilTheTimeIsUp) {
                       .counts = {{"common", 9}, {"never", 0}, {"often", 5}, {"rare", 1}}}}};
   });
   const std::string profile =
-      R"({"time_budget": "45s", "cases": [{"name": "a", "time_limit": "10s"}]})";
+      R"({"time_budget": "100s", "cases": [{"name": "a", "time_limit": "10s"}]})";
   const Certificate made = run(profile, executor);
-  ASSERT_EQ(executor.started.size(), 3u);
-  EXPECT_EQ(executor.started[2].id, "a.round3");
-  EXPECT_NE(executor.started[1].spec.seed, executor.started[2].spec.seed);
-  EXPECT_EQ(certificate_to_value(made)["coverage"].int_or("common", 0), 27);
+  const std::vector<TestCase> turns = without_make_ups(executor.started);
+  ASSERT_EQ(turns.size(), 4u);
+  EXPECT_EQ(turns[2].id, "a.round3");
+  EXPECT_NE(turns[1].spec.seed, turns[2].spec.seed);
+  EXPECT_EQ(certificate_to_value(made)["coverage"].int_or("common", 0), 54);
   for (const auto render : {certificate_html, certificate_junit, certificate_markdown, details})
-    for (const char* text : {"never: not reached", "rare: 3 times"})
+    for (const char* text : {"never: not reached", "rare: 6 times"})
       EXPECT_THAT(render(made), ::testing::HasSubstr(text));
 
   ScriptedExecutor resuming([](const TestCase&, const RunAttempt&) { return Verdict{}; });
-  EXPECT_EQ(run(profile, resuming).cells.size(), 3u) << "the budget is already spent";
+  EXPECT_EQ(run(profile, resuming).cells.size(), 6u) << "the budget is already spent";
 }
 
 }  // namespace

@@ -165,7 +165,8 @@ SearchCounts count_search(const Certificate& certificate) {
     if (purpose.control_run || purpose.tracer_crashes) continue;
     if (purpose.is_search()) {
       ++(purpose.source == RunSource::kDrawn ? counts.drawn : counts.written);
-      counts.dropped += cell.status() != Status::kValid && !is_violation(cell.status()) && !cell.evidence.is_safety_undecided;
+      counts.dropped += cell.status() != Status::kValid && !is_violation(cell.status()) &&
+                        !cell.evidence.is_safety_undecided;
     } else if (purpose.source != RunSource::kSoak) {
       is_done &= cell.status() != Status::kNotRun;
       counts.checklist_time = std::max(counts.checklist_time, milliseconds(cell.elapsed_ms));

@@ -227,7 +227,7 @@ constexpr std::string_view kObserverValues = R"json({
     "phase": {"title": "such as load, heal, recovery, final or end", "type": "string"},
     "why": {"title": "the end came early", "type": "string"}
   }},
-  "proof": {"title": "with --fail-fast: a prefix is proven invalid, and the load ends", "properties": {
+  "proof": {"title": "with --fail-fast: a prefix is proven invalid, and the run ends after its final reads", "properties": {
     "checker": {"type": "string"},
     "key": {"type": "string"},
     "index": {"title": "of the prefix's last line", "type": "integer"},

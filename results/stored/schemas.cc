@@ -21,7 +21,7 @@ constexpr std::string_view kSpecHead = R"json({
 
 // The run options come between.
 constexpr std::string_view kSpecTail = R"json(
-    "covered": {"title": "crash points, failed calls, fault pairs, log moments and stalled functions that other runs covered, which come last", "type": "array", "items": {"type": "string"}},
+    "covered": {"title": "crash points, failed calls, fault pairs, log moments and stalled functions that other runs covered, which come last, and the actions and restores that they audited", "type": "array", "items": {"type": "string"}},
     "script": {"type": "array", "items": {"type": "object"}},
     "thresholds": {"type": "object", "additionalProperties": {"type": "number"}},
     "run": {"$ref": "#/$defs/run"}

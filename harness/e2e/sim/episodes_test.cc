@@ -180,8 +180,8 @@ TEST_F(SimulatedEpisodes, ACaseThatMayDrawAPairDisplacesNoRequiredCase) {
   write(
       "mine.json",
       R"({"extends": "quick", "cases": [{"name": "any", "nemesis": "restart,transfer,kill,partition,power-loss", "episodes": "all"}]})");
-  const auto plan = parse_json(
-      command("certify --backend sim --plan --json --profile ./mine.json").out, "plan");
+  const auto plan =
+      parse_json(command("certify --backend sim --plan --json --profile ./mine.json").out, "plan");
   ASSERT_TRUE(plan.ok());
   std::vector<std::string> required;
   for (const Value& one : (*plan)["cases"].as_array())

@@ -28,7 +28,7 @@ bool fell_short(const CertificateCell& record, const KnownFailures& known) {
 }
 
 bool must_run(const PlannedRun& owed, const TestPlan& plan, const Records& records) {
-  if (records.running().contains(owed.cell.id)) return false;
+  if (records.running().contains(owed.cell.id) || records.was_stopped(owed.cell.id)) return false;
   const CertificateCell* record = records.find(owed.cell.id);
   if (record == nullptr) return true;
   // A busy machine can cause a harness failure, but only once.
@@ -60,7 +60,7 @@ Goals open_goals(const SuiteState& suite, const std::vector<RunEvidence>& runs) 
   std::map<std::string, int> tries;
   for (const std::string& id : suite.records.ids(RunSource::kMakeUp))
     for (const std::string& goal : suite.records.begun(id)->purpose.goals)
-      if (suite.records.has_run_or_runs(id) && ++tries[goal] == kTriesMax) open.erase(goal);
+      if (suite.records.is_taken(id) && ++tries[goal] == kTriesMax) open.erase(goal);
   return open;
 }
 
@@ -71,13 +71,13 @@ std::string make_up_id(const PlannedRun& test_case, int number) {
 // The runs of a test case on the checklist, and as a make-up.
 std::vector<std::string> runs_for_goals(const PlannedRun& test_case, const Records& records) {
   std::vector<std::string> ids;
-  while (records.has_run_or_runs(make_up_id(test_case, static_cast<int>(ids.size()) + 1)))
+  while (records.is_taken(make_up_id(test_case, static_cast<int>(ids.size()) + 1)))
     ids.push_back(make_up_id(test_case, static_cast<int>(ids.size()) + 1));
   if (test_case.need != Need::kOptional) ids.push_back(test_case.cell.id);
   return ids;
 }
 
-// Nothing if it would only run into the same failure again, or has had its tries.
+// Nothing if it would only meet the same trouble again, or has had its tries.
 std::optional<PlannedRun> make_up_from(const PlannedRun& test_case, const SuiteState& suite) {
   const std::vector<std::string> earlier = runs_for_goals(test_case, suite.records);
   PlannedRun run = test_case;
@@ -86,6 +86,8 @@ std::optional<PlannedRun> make_up_from(const PlannedRun& test_case, const SuiteS
   for (const std::string& id : earlier) {
     const CertificateCell* record = suite.records.find(id);
     if (record == nullptr || suite.records.running().contains(id)) return std::nullopt;
+    if (record->evidence.is_safety_undecided || record->status() == Status::kFailed)
+      return std::nullopt;
     if (shows_violation(*record, suite.plan.policy.known) &&
         record->evidence.purpose.avoided == run.purpose.avoided)
       return std::nullopt;

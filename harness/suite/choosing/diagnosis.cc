@@ -91,7 +91,7 @@ std::optional<PlannedRun> next_on_ext4(const SuiteState& suite, bool of_warnings
   for (int number = 1; number <= kRunsOnExt4; ++number) {
     for (const Trouble* trouble : troubles) {
       if (has_warning(trouble->evidence) != of_warnings ||
-          suite.records.has_run_or_runs(control_id(trouble->run, Control::kExt4, number)))
+          suite.records.is_taken(control_id(trouble->run, Control::kExt4, number)))
         continue;
       if (const auto spec = spec_on_ext4(trouble->run.cell.spec))
         if (auto run = control_run(suite.plan, trouble->run, *spec, Control::kExt4, number))
@@ -105,7 +105,7 @@ std::optional<PlannedRun> as_claimed(const PlannedRun& warned, const SuiteState&
   const std::string& origin = warned.purpose.origin;
   const PlannedRun* written = suite.plan.find(origin.empty() ? warned.cell.id : origin);
   const std::string id = warned.cell.id + ".as-claimed";
-  if (written == nullptr || suite.records.has_run_or_runs(id)) return std::nullopt;
+  if (written == nullptr || suite.records.is_taken(id)) return std::nullopt;
   PlannedRun run = *written;
   run.cell.id = id;
   run.cell.spec.seed = warned.cell.spec.seed;

@@ -41,7 +41,8 @@ class DiagnosisTest : public ::testing::Test {
       if (test_case.spec.nemesis && test_case.spec.nemesis->empty()) audit = {.name = audit.name};
       std::erase_if(audit.faults, [&](const FaultTally& fault) {
         const auto& faults = test_case.spec.nemesis;
-        return fails_by_pause_ && faults && std::ranges::count(*faults, fault.kind, &FaultSpec::kind) == 0;
+        return fails_by_pause_ && faults &&
+               std::ranges::count(*faults, fault.kind, &FaultSpec::kind) == 0;
       });
       Verdict verdict = testing_evidence::run_with({audit, {.name = "node-exits"}});
       if (failing.contains(test_case.id) ||
@@ -59,8 +60,9 @@ class DiagnosisTest : public ::testing::Test {
                               .policy = {.explains = true, .diagnosis_time = control_time_}};
     const auto first = run_loop(request_, options, executor, console);
     EXPECT_TRUE(first.ok()) << first.error().message;
+    const size_t started = executor.started.size();
     const auto resumed = run_loop(request_, options, executor, console);
-    EXPECT_EQ(executor.started.size(), first->records.size());
+    EXPECT_EQ(executor.started.size(), started);
     return make_certificate(request_, resumed->suite, resumed->records);
   }
 

@@ -4,6 +4,7 @@
 
 #include "checkers/history/spaces.h"
 #include "harness/suite/planning/avoidance.h"
+#include "nemesis/selection.h"
 
 namespace assay {
 namespace lessons {
@@ -59,12 +60,14 @@ void avoid_most(const SuiteState& suite, PlannedRun& run) {
 
 std::vector<std::string> covered_for(const TestSpec& spec, const Records& records,
                                      const CoveredSpaces& earlier_nights) {
+  // Another version of the store has had none of its audits.
+  const bool upgrades = names_fault(spec, standard_nemesis(FaultEffect::kUpgrade).kind());
   std::set<std::string> explored, covered(spec.covered.begin(), spec.covered.end());
   if (!spec.episodes.empty()) explored = {kPairSpace, kMomentSpace};
   for (const FaultSpec& fault : spec.nemesis.value_or(std::vector<FaultSpec>())) {
     if (const Nemesis* nemesis = find_nemesis(fault.kind)) explored.emplace(nemesis->space());
     for (const ItemId& id : {ItemId{ItemKind::kAction, fault.kind}, item::restore(fault.kind)})
-      if (records.tested().contains(id)) covered.insert(id.text());
+      if (!upgrades && records.tested().contains(id)) covered.insert(id.text());
   }
   for (const CoveredSpaces* spaces : {&records.spaces(), &earlier_nights})
     for (const auto& [name, items] : *spaces)

@@ -95,7 +95,8 @@ TEST_F(NextRunTest, GivenTimeEveryPairOfFeaturesIsDrawn) {
   std::set<std::pair<std::string, std::string>> missing;
   for (const DrawSpace::Fault& fault : space.faults) {
     for (const std::string& workload : space.workloads) missing.emplace(fault.spec.kind, workload);
-    for (const DrawSpace::Fault& other : space.faults) missing.emplace(fault.spec.kind, other.spec.kind);
+    for (const DrawSpace::Fault& other : space.faults)
+      missing.emplace(fault.spec.kind, other.spec.kind);
   }
   ASSERT_GT(missing.size(), 100U);
   for (uint64_t seed = 0; seed < 100'000 && !missing.empty(); ++seed) {
@@ -115,7 +116,8 @@ TEST_F(NextRunTest, TheSameRecordsGiveTheSameRunsAndShardsDrawTheirOwn) {
     make(kQuick);
     std::set<std::string> specs;
     for (const PlannedRun& run : play(50))
-      if (run.purpose.source == RunSource::kDrawn) specs.insert(spec_to_value(run.cell.spec).to_json());
+      if (run.purpose.source == RunSource::kDrawn)
+        specs.insert(spec_to_value(run.cell.spec).to_json());
     return specs;
   };
   const std::set<std::string> first = draws(1);
@@ -138,14 +140,16 @@ TEST_F(LessonsTest, ATriggerIsDrawnLessButNeverNot) {
   make(kQuick);
   const int64_t usual = share_with_pauses(play(200));
   make(kQuick);
-  const int64_t learnt = share_with_pauses(play(200, [](const PlannedRun& run, CertificateCell& record) {
-    if (run.control_for || !names_fault(run.cell.spec, "pause")) return;
-    const RunEvidence crashed = testing_evidence::failing(
-        testing_evidence::violation("node-exits", {"code 1", seconds(2), seconds(2)}));
-    record.evidence.findings = crashed.findings;
-    record.evidence.faults = {{"pause", FaultEffect::kPause, 1, 1, seconds(1)}};
-  }));
-  make(kQuick, {{{.fingerprint = "crash: code 1", .triggers = {{standard_fault(FaultEffect::kPause)}}}}});
+  const int64_t learnt =
+      share_with_pauses(play(200, [](const PlannedRun& run, CertificateCell& record) {
+        if (run.control_for || !names_fault(run.cell.spec, "pause")) return;
+        const RunEvidence crashed = testing_evidence::failing(
+            testing_evidence::violation("node-exits", {"code 1", seconds(2), seconds(2)}));
+        record.evidence.findings = crashed.findings;
+        record.evidence.faults = {{"pause", FaultEffect::kPause, 1, 1, seconds(1)}};
+      }));
+  make(kQuick,
+       {{{.fingerprint = "crash: code 1", .triggers = {{standard_fault(FaultEffect::kPause)}}}}});
   const std::vector<PlannedRun> runs = play(200);
   for (const int64_t share : {learnt, share_with_pauses(runs)}) {
     EXPECT_GT(share, 0);

@@ -49,11 +49,9 @@ std::optional<PlannedRun> turn_of(const PlannedRun& test_case, int turn, const S
 std::optional<PlannedRun> next_written(const SuiteState& suite) {
   std::vector<std::pair<int, const PlannedRun*>> cases;
   for (const PlannedRun& one : suite.plan.written) {
-    const bool has_begun =
-        one.need != Need::kOptional || suite.records.has_run_or_runs(one.cell.id);
+    const bool has_begun = one.need != Need::kOptional || suite.records.is_taken(one.cell.id);
     int turn = has_begun ? 1 : 0;
-    while (turn > 0 && one.written && suite.records.has_run_or_runs(case_id(*one.written, turn)))
-      ++turn;
+    while (turn > 0 && one.written && suite.records.is_taken(case_id(*one.written, turn))) ++turn;
     if (turn < suite.plan.turns_max && suite.has_time_for(one)) cases.emplace_back(turn, &one);
   }
   std::ranges::stable_sort(cases, {}, [](const auto& one) { return one.first; });
@@ -79,7 +77,8 @@ std::optional<PlannedRun> drawn_run(const SuiteState& suite, int64_t number) {
   const DrawSpace space = space_now(suite);
   const size_t written = suite.records.ids(RunSource::kWritten).size();
   for (size_t tries = 0; tries < kDrawTries; ++tries) {
-    // Further tries differ from call to call, or a number without a possible draw would end them all.
+    // Further tries differ from call to call, or a number without a possible draw would end them
+    // all.
     const size_t attempt = tries == 0 ? 0 : written * kDrawTries + tries;
     Rng rng = Rng(suite.plan.request.seed).stream(fmt::format("draw {} {}", number, attempt));
     ProfileCase drawn{.name = std::to_string(number),

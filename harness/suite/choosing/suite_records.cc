@@ -30,6 +30,20 @@ void Records::begin(PlannedRun run) {
   running_.insert(id);
 }
 
+void Records::stop(const std::string& id) {
+  running_.erase(id);
+  stopped_.insert(id);
+}
+
+void Records::resume() {
+  harness_failures_.clear();
+  stopped_.clear();
+}
+
+bool Records::is_taken(const std::string& id) const {
+  return find(id) != nullptr || running_.contains(id) || was_stopped(id);
+}
+
 void Records::end(CertificateCell record) {
   running_.erase(record.id);
   if (record.status() == Status::kFailed && record.lost_host.empty())
@@ -38,7 +52,7 @@ void Records::end(CertificateCell record) {
     has_started_ |= record.ok + record.fail + record.info > 0;
     has_new_failure_ |= shows_violation(record, known_);
     const RunEvidence evidence = record.full_evidence();
-    if (evidence.counts() && record.status() == Status::kValid)
+    if (evidence.counts() && record.status() == Status::kValid && evidence.unchecked.empty())
       tested_.merge(evidence.tested_items());
     if (const PlannedRun* run = begun(record.id)) {
       add_to_totals(*run, record);

@@ -25,15 +25,16 @@ class Records {
 
   // A run that has begun is running until it ends or is stopped.
   void begin(PlannedRun run);
-  void stop(const std::string& id) { running_.erase(id); }
+  void stop(const std::string& id);
   void end(CertificateCell record);
-  // After what earlier sessions left. A harness failure may have had a cause that is gone now.
-  void resume() { harness_failures_.clear(); }
+  // After what earlier sessions left. What stopped a run or broke the harness may be gone now.
+  void resume();
 
   const CertificateCell* find(const std::string& id) const;  // nullptr unless it has run
   const PlannedRun* begun(const std::string& id) const;
   const std::set<std::string>& running() const { return running_; }
-  bool has_run_or_runs(const std::string& id) const { return find(id) || running_.contains(id); }
+  bool was_stopped(const std::string& id) const { return stopped_.contains(id); }
+  bool is_taken(const std::string& id) const;  // it has run, runs, or was stopped
   const std::vector<std::string>& ids(RunSource source) const { return ids_[source]; }  // begun
 
   int harness_failures(const std::string& id) const;
@@ -44,7 +45,7 @@ class Records {
   const std::vector<Trouble>& troubles() const { return troubles_; }
   const std::vector<Failure>& failures() const;  // the new ones of the latest runs
   const CoveredSpaces& spaces() const { return spaces_; }
-  const ItemSet& tested() const { return tested_; }  // by valid runs that count
+  const ItemSet& tested() const { return tested_; }  // by runs that count and left nothing open
 
   // How long a run should take, by its plan and by how long the others have taken.
   Nanos expected(const PlannedRun& run) const;
@@ -63,7 +64,7 @@ class Records {
   Ledger ledger_;
   std::map<std::string, PlannedRun> begun_;
   mutable std::map<RunSource, std::vector<std::string>> ids_;
-  std::set<std::string> running_;
+  std::set<std::string> running_, stopped_;
   std::map<std::string, int> harness_failures_;
   bool has_started_ = false, has_new_failure_ = false;
   std::vector<Trouble> troubles_;

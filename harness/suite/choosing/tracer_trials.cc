@@ -43,7 +43,7 @@ Outcome follow(const PlannedRun& original, const Crashes& crashes, const TestPla
     const bool is_traced = turn % 2 == 1;
     const Control control = is_traced ? Control::kAgain : Control::kUntraced;
     const std::string id = control_id(original, control, turn / 2 + 1);
-    if (records.running().contains(id)) return Outcome::kOpen;
+    if (records.running().contains(id) || records.was_stopped(id)) return Outcome::kOpen;
     if (const CertificateCell* record = records.find(id)) {
       if (agrees(*record, is_traced, crashes, plan.policy.known)) continue;
       return Outcome::kStore;

@@ -188,7 +188,7 @@ class SuiteRunner {
                          attempt.took > least_duration(test_case.spec) * 2 + kSilenceMax
                              ? ", and the store may be stuck"
                              : ""));
-      if (!stopping()) ++done_;
+      if (!stopping() && executor_.now() <= options_.deadline) ++done_;
       return;
     }
 

@@ -101,7 +101,11 @@ class SlurmExecutorTest : public ::testing::Test {
       return is_violation(attempt.outcome()) ? SuiteControl::kAbort : SuiteControl::kContinue;
     };
     ::testing::internal::CaptureStderr();
-    end_ = run_suite(options, **make_slurm_executor(folder_, site_, console_), console_);
+    const auto executor = make_slurm_executor(folder_, site_, console_);
+    options.on_wait = [&] {
+      if ((*executor)->now() > deadline) (*executor)->cancel_queued();
+    };
+    end_ = run_suite(options, **executor, console_);
     log_ = ::testing::internal::GetCapturedStderr();
     return outcomes;
   }

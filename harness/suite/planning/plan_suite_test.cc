@@ -331,10 +331,11 @@ TEST_F(PlanSuiteTest, FixedTimingHasNoPairs) {
 
 TEST_F(PlanSuiteTest, QuickRequiresEachActionAndTheSequencesOfPlainReads) {
   request_.settings = {{"upgrade.v", "2"}};
-  EXPECT_THAT(required_names(plan_store(rich_store_ + membership_)),
-              testing::IsSupersetOf({"cover.backup", "cover.backup+power-loss", "cover.clock",
-                                     "cover.restart", "cover.restart+power-loss", "cover.upgrade",
-                                     "cover.paused-leader-resumes", "cover.membership", "membership"}));
+  EXPECT_THAT(
+      required_names(plan_store(rich_store_ + membership_)),
+      testing::IsSupersetOf({"cover.backup", "cover.backup+power-loss", "cover.clock",
+                             "cover.restart", "cover.restart+power-loss", "cover.upgrade",
+                             "cover.paused-leader-resumes", "cover.membership", "membership"}));
 }
 
 TEST_F(PlanSuiteTest, EachShardOfAStoreGetsACase) {
@@ -411,7 +412,8 @@ TEST_F(PlanSuiteTest, ShardsShareTheChecklistEvenly) {
 
 TEST_F(PlanSuiteTest, AStoredProfileLosesItsRetiredFieldsWithAWarning) {
   request_.profile = *parse_profile(R"({"pack": true, "later_episodes": true,
-      "cases": [{"name": "a", "runs_last": true, "regression_of": "etcd"}]})", "p.json");
+      "cases": [{"name": "a", "runs_last": true, "regression_of": "etcd"}]})",
+                                    "p.json");
   EXPECT_THAT(make_suite(request_, 0)->warnings,
               testing::AllOf(testing::SizeIs(4), testing::Each(testing::EndsWith("remove it"))));
 }

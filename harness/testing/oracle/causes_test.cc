@@ -42,14 +42,15 @@ Certificate steered_certificate(const Design& design, uint64_t seed, KnownFailur
                        name, faults);
   };
   Truth truth;
-  auto made =
-      certify_model(design, seed, truth,
-                    {.members = R"(, "allow_untested": "partition,pause,kill,power-loss,restart", "time_budget": "200s",
+  auto made = certify_model(
+      design, seed, truth,
+      {.members =
+           R"(, "allow_untested": "partition,pause,kill,power-loss,restart", "time_budget": "200s",
                            "cover": {"workload": "register", "rate": 40})",
-                     .known = std::move(known),
-                     .cases = {with("a", "partition,pause,kill"), with("b", "pause,power-loss"),
-                               with("c", "partition,kill"), with("d", "partition,pause")},
-                     .explores = true});
+       .known = std::move(known),
+       .cases = {with("a", "partition,pause,kill"), with("b", "pause,power-loss"),
+                 with("c", "partition,kill"), with("d", "partition,pause")},
+       .explores = true});
   EXPECT_TRUE(made.ok()) << "seed " << seed << ": " << made.error().message;
   return made ? std::move(*made) : Certificate();
 }

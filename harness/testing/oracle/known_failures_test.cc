@@ -63,7 +63,7 @@ Night night_of(const Design& design, uint64_t seed, const KnownFailures& known, 
                  with("pauses", "pause"), with("crashes", "kill,power-loss")},
        .replace_basic = true,
        .runs = &night.runs,
-         .explores = explores});
+       .explores = explores});
   EXPECT_TRUE(made.ok()) << "seed " << seed << ": " << made.error().message;
   if (made) night.certificate = std::move(*made);
   return night;

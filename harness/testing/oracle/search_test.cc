@@ -35,8 +35,9 @@ Asked searching_for(int64_t in_seconds, std::vector<FinishedRun>& runs) {
 }
 
 std::string context_of(uint64_t seed, const Design& design, const Certificate& certificate) {
-  std::string text = fmt::format("seed {} ({}) is {}: {}", seed, to_string(design),
-                                 to_string(certificate.verdict()), certificate.assessment.actual.reason);
+  std::string text =
+      fmt::format("seed {} ({}) is {}: {}", seed, to_string(design),
+                  to_string(certificate.verdict()), certificate.assessment.actual.reason);
   for (const CertificateCell& cell : certificate.cells)
     text += fmt::format("\n  {}: {} {}", cell.id, to_string(cell.status()), cell.witness);
   return text;
@@ -77,13 +78,19 @@ TEST(SearchOracle, APassNeedsEachGoalFromARunThatCountsAsItWasWritten) {
     std::erase_if(runs, [&](const FinishedRun& run) {
       return run.verdict.word() != Word::kValid || is_of_search(run, *certificate);
     });
-    as_written.expect(std::ranges::any_of(runs, [&](const FinishedRun& run) {
-      return run.spec.workload == "aba" && run.spec.rate == rate && run.spec.concurrency == 30;
-    }), context);
+    as_written.expect(std::ranges::any_of(runs,
+                                          [&](const FinishedRun& run) {
+                                            return run.spec.workload == "aba" &&
+                                                   run.spec.rate == rate &&
+                                                   run.spec.concurrency == 30;
+                                          }),
+                      context);
     for (const FaultEffect fault : certificate->obligations.find(Guarantee::kAvailability)->faults)
-      reached.expect(std::ranges::any_of(runs, [&](const FinishedRun& run) {
-        return evidence_of(run.verdict).took_effect(fault) > 0;
-      }), context);
+      reached.expect(std::ranges::any_of(runs,
+                                         [&](const FinishedRun& run) {
+                                           return evidence_of(run.verdict).took_effect(fault) > 0;
+                                         }),
+                     context);
   }
   for (const Property& property : {as_written, reached, open}) property.report(last - first);
 }
@@ -136,9 +143,10 @@ TEST(SearchOracle, NoDrawFailsACorrectStore) {
     ASSERT_TRUE(certificate.ok()) << "seed " << seed << ": " << certificate.error().message;
     for (const FinishedRun& run : runs)
       if (is_of_search(run, *certificate))
-        passes.expect(!violates(run) && run.verdict.safety != Safety::kUnknown,
-                      fmt::format("seed {} ({}), {}: {}\n{}", seed, to_string(design), run.test_case,
-                                  run.verdict.reason, spec_to_value(run.spec).to_json()));
+        passes.expect(
+            !violates(run) && run.verdict.safety != Safety::kUnknown,
+            fmt::format("seed {} ({}), {}: {}\n{}", seed, to_string(design), run.test_case,
+                        run.verdict.reason, spec_to_value(run.spec).to_json()));
   }
   passes.report(last - first);
 }
@@ -155,8 +163,9 @@ bool shows_own_flaw(const FinishedRun& run, const Design& design) {
   return std::ranges::any_of(evidence.findings, [&](const RunFinding& finding) {
     const std::vector<Exposure> met = exposures_before(evidence, finding.time);
     return meets_any(met, {trigger_of(*design.flaw)}) &&
-           std::ranges::none_of(design.rivals,
-                                [&](const Flaw& rival) { return meets_any(met, {trigger_of(rival)}); });
+           std::ranges::none_of(design.rivals, [&](const Flaw& rival) {
+             return meets_any(met, {trigger_of(rival)});
+           });
   });
 }
 
@@ -182,10 +191,12 @@ TEST(SearchOracle, AFlawIsFoundBesideTwoOthersWithinThreeTimesTheTime) {
       const auto certificate = certify_model(design, seed, truth, searching_for(in_seconds, runs));
       EXPECT_TRUE(certificate.ok()) << "seed " << seed << ": " << certificate.error().message;
       if (certificate) context = context_of(seed, design, *certificate);
-      return std::ranges::any_of(runs, [&](const FinishedRun& run) { return shows_own_flaw(run, design); });
+      return std::ranges::any_of(
+          runs, [&](const FinishedRun& run) { return shows_own_flaw(run, design); });
     };
     if (!finds_it(kSecondsAlone)) continue;
-    design.rivals = {{effects[1], FlawScope::kAll, triggers[1]}, {effects[2], FlawScope::kAll, triggers[2]}};
+    design.rivals = {{effects[1], FlawScope::kAll, triggers[1]},
+                     {effects[2], FlawScope::kAll, triggers[2]}};
     const bool is_found = finds_it(3 * kSecondsAlone);
     found.expect(is_found, context);
   }

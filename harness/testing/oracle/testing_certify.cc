@@ -165,7 +165,8 @@ Result<Certificate> certify_model(const Design& design, uint64_t seed, Truth& tr
   InlineExecutor executor(kept != nullptr ? kept : folder / "runs", asked, truth, console);
   const LoopOptions options{.folder = folder.path(),
                             .jobs = 1,
-.policy = {.known = asked.known, .explores = asked.explores}, .max_time = asked.max_time};
+                            .policy = {.known = asked.known, .explores = asked.explores},
+                            .max_time = asked.max_time};
   auto ran = run_loop(request, options, executor, console);
   if (!ran && ran.error().message == kDied) {
     if (auto added = record_unrecorded(request, folder.path(), console); !added)
@@ -174,8 +175,7 @@ Result<Certificate> certify_model(const Design& design, uint64_t seed, Truth& tr
   }
   if (!ran) return ran.error();
   add_missing_records(ran->suite, ran->records, ran->budget.left_out);
-  return make_certificate(request, ran->suite, std::move(ran->records), asked.known,
-                          ran->budget);
+  return make_certificate(request, ran->suite, std::move(ran->records), asked.known, ran->budget);
 }
 
 }  // namespace assay::oracle

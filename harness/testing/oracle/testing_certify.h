@@ -28,9 +28,9 @@ struct Asked {
   std::string members;
   Nanos max_time = kNever;
   KnownFailures known;
-  std::vector<std::string> cases;            // they come first
-  bool replace_basic = false;                // the test case that every profile has
-  std::vector<FinishedRun>* runs = nullptr;  // receives them, in order
+  std::vector<std::string> cases;                   // they come first
+  bool replace_basic = false;                       // the test case that every profile has
+  std::vector<FinishedRun>* runs = nullptr;         // receives them, in order
   std::function<bool(const TestCase&)> is_vacuous;  // whatever its history shows
   std::function<bool(const TestCase&)> is_invalid;  // likewise
   std::optional<Death> death;
