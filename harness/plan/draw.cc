@@ -84,16 +84,15 @@ void draw_settings(TestSpec& spec, const DrawSpace& space, Rng& rng) {
   }
 }
 
-// A few plain registers would be used up before the first fault.
-void draw_keys(TestSpec& spec, Rng& rng) {
+// The number of keys under load is not drawn: most workloads would use a few up, and leave nodes
+// without requests.
+void draw_fill(TestSpec& spec, Rng& rng) {
   const Workload* workload = find_workload(spec.workload);
-  if (workload == nullptr) return;
-  if (!workload->has_plain_registers()) {
-    if (spec.keys == 0) spec.keys = size_between(1, 32, rng);
-  } else if (!spec.fill && spec.backend != BackendKind::kSim) {
-    spec.fill = size_between(256, 20'000, rng);
-    spec.fill_time = spec.fill_time.value_or(spec.time_limit / 2);
-  }
+  if (workload == nullptr || !workload->has_plain_registers() || spec.fill ||
+      spec.backend == BackendKind::kSim)
+    return;
+  spec.fill = size_between(256, 20'000, rng);
+  spec.fill_time = spec.fill_time.value_or(spec.time_limit / 2);
 }
 
 void limit_bytes_per_second(TestSpec& spec) {
@@ -231,7 +230,7 @@ TestSpec draw_run(TestSpec spec, const DrawSpace& space, const Rng& seed) {
   for (const auto dimension : {draw_rate, draw_clients, draw_presets, draw_settings})
     dimension(spec, space, rng);
   if (rng.chance(1, 3)) draw_values(spec, space, rng);
-  if (rng.chance(1, 6)) draw_keys(spec, rng);
+  if (rng.chance(1, 6)) draw_fill(spec, rng);
   limit_bytes_per_second(spec);
   return spec;
 }

@@ -34,12 +34,14 @@ std::string SuiteProgress::text(TimeLeft time) const {
   const Nanos least = std::min(time.planned, time.limit);
   const std::string left = least == kNever ? "" : time_left_text(least);
   const size_t open = open_on_checklist();
-  if (open == 0 && searches())
-    return fmt::format("search, {} written, {} drawn{}", records_.ids(RunSource::kWritten).size(),
-                       records_.ids(RunSource::kDrawn).size(), left);
+  const size_t written = records_.ids(RunSource::kWritten).size();
+  const std::string search =
+      fmt::format(", {} written, {} drawn", written, records_.ids(RunSource::kDrawn).size());
+  if (open == 0 && searches()) return "search" + search + left;
   const size_t all =
       std::max(open, plan_.checklist.size() + records_.ids(RunSource::kMakeUp).size());
-  return fmt::format("{}{}/{}{}", searches() ? "checklist " : "", all - open, all, left);
+  return fmt::format("{}{}/{}{}{}", searches() ? "checklist " : "", all - open, all,
+                     written > 0 ? search : "", left);
 }
 
 void SuiteProgress::note_news(Nanos elapsed, TimeLeft time) {

@@ -137,13 +137,13 @@ TEST_F(Assessed, AProfileWithoutTransactionsLeavesIsolationUntested) {
                   Not(HasSubstr("VALID")), Not(HasSubstr("VACUOUS"))));
 }
 
-TEST_F(Assessed, ThePlanNamesWeakenedCasesAndARangeOfTime) {
+TEST_F(Assessed, ThePlanNamesWeakenedCasesAndItsTime) {
   ASSERT_EQ(command("init mystore").code, 0);
   write("p.json", R"({"target_time": "5m", "cases": [{"name": "large", "value_bytes": 9000}]})");
   EXPECT_THAT(
       command("certify mystore/mystore.json --profile ./p.json --plan").out,
       testing::AllOf(HasSubstr("large: their values stay short without claims.value_bytes_max"),
-                     HasSubstr(" to 5 min, by the store's speed")));
+                     HasSubstr("expected duration: about ")));
 }
 
 TEST_F(Assessed, AClusterThatCannotBePartitionedHasNoValidRowAboutPartitions) {

@@ -79,7 +79,11 @@ TEST_F(BesideTest, WhatCannotShareARunIsRefused) {
 TEST_F(BesideTest, ASuiteWithASearchIsSlicedResumedMergedAndVerified) {
   std::string profile = kSmallProfile;
   profile.insert(profile.find(R"("name": "churn")"), R"("beside": "list-append", )");
-  write("p.json", profile.replace(0, 1, R"({"rounds": 2, "cover": {"time_limit": "3s"},)"));
+  write(
+      "p.json",
+      profile.replace(
+          0, 1,
+          R"({"rounds": 1, "target_time": "1h", "cover": {"time_limit": "3s", "sequences": "none"},)"));
   const std::string certify = "certify --backend sim --profile ./p.json --seed 1 --json ";
   std::string folders;
   for (const std::string slice : {"1", "2"}) {

@@ -68,7 +68,7 @@ TEST_F(TerminalOutput, ASuiteNamesRoundsAndRunFoldersAfterItsTestCases) {
   write("two.json", R"({"rounds": 2, "cases": [
       {"name": "calm", "nemesis": "none", "nodes": 3, "rate": 200, "time_limit": "4s"}]})");
   const Ended ended = command("certify --backend sim --profile two.json --seed 1 --json");
-  EXPECT_THAT(ended.err, HasSubstr("[round 2/2, 1/1] calm"));
+  EXPECT_THAT(ended.err, HasSubstr("[search, 1 written, 0 drawn] calm.round2"));
   const Value cases = ended.json()["cells"];
   ASSERT_TRUE(cases.is_array()) << ended.err;
   EXPECT_EQ(cases.as_array().size(), 2U);

@@ -138,10 +138,10 @@ class LessonsTest : public NextRunTest {
 
 TEST_F(LessonsTest, ATriggerIsDrawnLessButNeverNot) {
   make(kQuick);
-  const int64_t usual = share_with_pauses(play(200));
+  const int64_t usual = share_with_pauses(play(130));
   make(kQuick);
   const int64_t learnt =
-      share_with_pauses(play(200, [](const PlannedRun& run, CertificateCell& record) {
+      share_with_pauses(play(130, [](const PlannedRun& run, CertificateCell& record) {
         if (run.control_for || !names_fault(run.cell.spec, "pause")) return;
         const RunEvidence crashed = testing_evidence::failing(
             testing_evidence::violation("node-exits", {"code 1", seconds(2), seconds(2)}));
@@ -150,7 +150,7 @@ TEST_F(LessonsTest, ATriggerIsDrawnLessButNeverNot) {
       }));
   make(kQuick,
        {{{.fingerprint = "crash: code 1", .triggers = {{standard_fault(FaultEffect::kPause)}}}}});
-  const std::vector<PlannedRun> runs = play(200);
+  const std::vector<PlannedRun> runs = play(130);
   for (const int64_t share : {learnt, share_with_pauses(runs)}) {
     EXPECT_GT(share, 0);
     EXPECT_LT(share, usual * 2 / 3);

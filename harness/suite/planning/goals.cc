@@ -24,8 +24,10 @@ CertificateCell best_record(const PlannedRun& run) {
 Goals goals_reached(const Suite& suite, const std::vector<RunEvidence>& runs) {
   UntestableFaults untestable = suite.untestable.with_left_out(runs);
   // The gate may yet accept what a trigger left out, and then needs all the other evidence.
+  std::set<FaultEffect> avoided;
   for (const auto& [fault, reason] : untestable.reasons)
-    if (reason == kAvoidsFailure) untestable.allowed.emplace(required_fault_name(fault));
+    if (reason == kAvoidsFailure) avoided.insert(fault);
+  for (const FaultEffect fault : avoided) untestable.allowed.emplace(required_fault_name(fault));
   Goals goals;
   for (const Obligation& obligation : suite.obligations.guarantees) {
     const GuaranteeResult row = assess_guarantee(obligation, suite.obligations, runs, untestable);
@@ -35,7 +37,8 @@ Goals goals_reached(const Suite& suite, const std::vector<RunEvidence>& runs) {
     if (is_decided) goals.insert(name);
     if (is_decided || row.runs > 0) goals.insert("a check of " + name);
     for (const RequiredFaultResult& fault : row.faults)
-      if (is_violation(row.status) || (fault.is_met && fault.runs > 0))
+      if (is_violation(row.status) || (fault.is_met && fault.runs > 0) ||
+          avoided.contains(fault.fault))
         goals.insert(fmt::format("{} under {}", name, required_fault_name(fault.fault)));
   }
   const ItemSet declared = suite.inventory.required();

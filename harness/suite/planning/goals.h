@@ -15,8 +15,8 @@ using Goals = std::set<std::string>;
 // The record of a run in which everything goes as planned.
 CertificateCell best_record(const PlannedRun& run);
 
-// Each guarantee, also under each fault that it requires, and each declared item. A violated
-// guarantee is decided, and so reached.
+// Each guarantee, also under each fault that it requires, and each declared item. No further run
+// can serve a guarantee that is violated, or what a trigger has left out, so those count too.
 Goals goals_reached(const Suite& suite, const std::vector<RunEvidence>& runs);
 
 // Requires the shortest test cases that, with those required already, reach all that the suite can.

@@ -39,6 +39,16 @@ std::string record_line(CertificateCell attempt) {
   return cell_to_value(attempt).to_json();
 }
 
+// A line of begun.jsonl is a record with these two further members.
+constexpr const char *kSpecMember = "spec", *kDurationMember = "expected_ms";
+
+Value without_plan(const Value& line) {
+  if (!line.is_object()) return line;
+  Value::Object members = line.as_object();
+  std::erase_if(members, [](const auto& one) { return one.first.text() == kSpecMember || one.first.text() == kDurationMember; });
+  return Value::object(std::move(members));
+}
+
 Result<RecordLines> read_record_lines(const std::string& path,
                                       const std::function<void(const Value&, const CertificateCell&)>& on_line = {}) {
   RecordLines records;
@@ -51,7 +61,7 @@ Result<RecordLines> read_record_lines(const std::string& path,
   for (std::string line; std::getline(lines, line); ++number) {
     if (line.empty()) continue;
     auto value = parse_json(line, "");
-    const auto valid = value ? validate_form(*value, "certificate-cell", line, "") : value.error();
+    const auto valid = value ? validate_form(on_line ? without_plan(*value) : *value, "certificate-cell", line, "") : value.error();
     if (!valid) {  // ":1:column: what" of the line
       records.warnings.push_back(path + ":" + std::to_string(number) +
                                  valid.error().message.substr(2) + ": repeating its run");
@@ -228,8 +238,8 @@ Result<void> append_begun(const std::string& folder, const PlannedRun& run, cons
   CertificateCell blank = blank_record(run);
   blank.key = key;
   Value::Object line = cell_to_value(blank).as_object();
-  line.emplace_back(Symbol("spec"), spec_to_value(run.cell.spec));
-  line.emplace_back(Symbol("expected_ms"), to_ms(run.duration));
+  line.emplace_back(Symbol(kSpecMember), spec_to_value(run.cell.spec));
+  line.emplace_back(Symbol(kDurationMember), to_ms(run.duration));
   return append_file_line(folder + kBegunFile, Value::object(std::move(line)).to_json());
 }
 
@@ -237,14 +247,14 @@ Result<std::vector<PlannedRun>> read_begun_runs(const std::string& folder) {
   std::vector<PlannedRun> runs;
   const auto read = read_record_lines(folder + kBegunFile, [&](const Value& line, const CertificateCell& blank) {
     PlannedRun run{.cell = {.id = blank.id}, .control_for = blank.control_for, .token_kind = blank.token_kind,
-                   .purpose = blank.evidence.purpose, .duration = milliseconds(line.int_or("expected_ms", 0))};
-    if (parse_spec(line["spec"].to_json(), "", run.cell.spec)) runs.push_back(std::move(run));
+                   .purpose = blank.evidence.purpose, .duration = milliseconds(line.int_or(kDurationMember, 0))};
+    if (parse_spec(line[kSpecMember].to_json(), "", run.cell.spec)) runs.push_back(std::move(run));
   });
   if (!read) return read.error();
   return runs;
 }
 
-Result<RecordLines> read_begun(const std::string& folder) { return read_record_lines(folder + kBegunFile); }
+Result<RecordLines> read_begun(const std::string& folder) { return read_record_lines(folder + kBegunFile, [](const Value&, const CertificateCell&) {}); }
 
 Result<void> write_request(const std::string& folder, const CertifyRequest& request) {
   if (auto written = write_file(folder + "/profile.json", request.profile.text); !written) return written;

@@ -45,7 +45,8 @@ Certificate steered_certificate(const Design& design, uint64_t seed, KnownFailur
   auto made = certify_model(
       design, seed, truth,
       {.members =
-           R"(, "allow_untested": "partition,pause,kill,power-loss,restart", "time_budget": "200s",
+           R"(, "allow_untested": "partition,pause,kill,power-loss,restart", "target_time": "160s",
+ "without": ["cover.restart", "cover.restart+power-loss"],
                            "cover": {"workload": "register", "rate": 40})",
        .known = std::move(known),
        .cases = {with("a", "partition,pause,kill"), with("b", "pause,power-loss"),

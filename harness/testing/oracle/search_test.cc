@@ -27,9 +27,10 @@ Design draw_design_with_tokens(uint64_t seed) {
 
 // Each run takes ten seconds of the suite's time.
 Asked searching_for(int64_t in_seconds, std::vector<FinishedRun>& runs) {
-  return {.members = fmt::format(R"(, "target_time": "{}s", "allow_untested": "restart",
+  return {.members = fmt::format(
+              R"(, "target_time": "{}s", "without": ["cover.restart", "cover.restart+power-loss"],
                                     "cover": {{"workload": "register", "sequences": "none"}})",
-                                 in_seconds),
+              in_seconds),
           .runs = &runs,
           .explores = true};
 }

@@ -155,6 +155,7 @@ Result<Certificate> certify_model(const Design& design, uint64_t seed, Truth& tr
   const CertifyRequest request{
       .target = kModelTarget,
       .profile = *profile,
+      .nodes = design.nodes(),
       .backend = BackendKind::kSim,
       .seed = seed,
       .time_limit = profile->time(),
