@@ -335,7 +335,7 @@ TEST_F(CertifyTest, WhatIsAskedBadlyIsSaidInOneLine) {
            {"certify", "--resume", "/nowhere"}, {"certify", "--set", "raft.nothing=1", "--plan"},
            {"certify", "--resume", ""}, {"certify", "--resume", "/nowhere", "--target", "memory"},
            {"certify", "--resume", "/nowhere", "--plan"}, {"certify", "--shard", ""}, {"certify", "--out", ""},
-           {"certify", "--time-limit", "1h"}, {"certify", "--set", "register.x=1", "--plan"},
+           {"certify", "--profile", "compare", "--time-limit", "1h"}, {"certify", "--set", "register.x=1", "--plan"},
            {"verify", "/nowhere"}, {"verify", ""}, {"merge", "/nowhere", "-o", "/nowhere-else"}, {"merge", "", "-o", ""},
            {"certify", "--profile", "/nowhere.json"}, {"certify", "--op-timeout", "soon"}, {"calibrate", "--profile", "slow"},
            {"calibrate", "--resume", "/nowhere"}, {"experiment"}, {"experiment", "nothing"}}) {

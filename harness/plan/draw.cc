@@ -19,6 +19,7 @@ namespace {
 using Faults = std::vector<DrawSpace::Fault>;
 
 constexpr int64_t kRateMin = 30, kValueBytesMin = 100, kValueBytesMax = 400'000;
+constexpr int64_t kSimulatedValueBytesMax = 8000;  // copying would take most of its time
 constexpr int64_t kBytesPerSecondMax = 8'000'000;
 
 template <class T>
@@ -56,8 +57,8 @@ void draw_clients(TestSpec& spec, const DrawSpace&, Rng& rng) {
 
 void draw_values(TestSpec& spec, const DrawSpace& space, Rng& rng) {
   if (space.value_bytes_max < kValueBytesMin || spec.vary_values || spec.value_bytes > 0) return;
-  spec.value_bytes =
-      size_between(kValueBytesMin, std::min(space.value_bytes_max, kValueBytesMax), rng);
+  const int64_t most = spec.backend == BackendKind::kSim ? kSimulatedValueBytesMax : kValueBytesMax;
+  spec.value_bytes = size_between(kValueBytesMin, std::min(space.value_bytes_max, most), rng);
 }
 
 void draw_presets(TestSpec& spec, const DrawSpace& space, Rng& rng) {

@@ -127,12 +127,12 @@ TEST_F(Nights, TheMergeOfShardsReplacesADamagedState) {
               HasSubstr("test cases: 5 in all nights, 0 new"));
 }
 
-TEST_F(Nights, AShardRunsAgainWhatAFailureSpoiled) {
+TEST_F(Nights, AFailureOfAShardStandsAndItsCaseIsNotRepeated) {
   const std::string bug = " --set sim.bug=torn-tail-fatal --set sim.invariants=false";
   night(1, "a", "--shard 1/2" + bug);
   night(1, "b", "--shard 2/2" + bug);
   expect_exit(1, "merge nights/a nights/b -o m");
-  EXPECT_THAT(text_of_file(path("m/certificate.json")), HasSubstr(".steered"));
+  EXPECT_THAT(text_of_file(path("m/certificate.json")), testing::Not(HasSubstr(".make-up")));
 }
 
 TEST_F(Nights, OneCaseIsNoCertificateOfItsProfile) {

@@ -170,7 +170,7 @@ TEST_F(Gate, RefusesAnInterruptedNightUntilItIsResumed) {
                        path("p.json"), "--out", path("c")}));
   ASSERT_TRUE(night.wait_for(
       [](const Ended& so_far) {
-        return (so_far.out + so_far.err).find("round 2") != std::string::npos;
+        return (so_far.out + so_far.err).find(".round2") != std::string::npos;
       },
       std::chrono::seconds(300)));
   night.signal(SIGTERM);

@@ -432,6 +432,10 @@ Result<TestSpec> CaseFitter::full_spec(const ProfileCase& entry, const TestSpec&
   if (faults_in(spec).empty() || spec.fault_duration || spec.nemesis_interval || spec.measure ||
       !spec.require.empty() || request_.timing.contains("rate"))
     spec.idle_rate = 0;
+  // The usual idle rate goes with the usual rate.
+  if (const TestSpec& usual = request_.profile.defaults;
+      spec.idle_rate == usual.idle_rate && (spec.rate > usual.rate || spec.rate == 0))
+    spec.idle_rate = 0;
   return spec;
 }
 

@@ -1,6 +1,7 @@
 #include "harness/suite/planning/goals.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "checkers/base/formatting.h"
@@ -8,6 +9,28 @@
 #include "results/assessment/guarantee_status.h"
 
 namespace assay {
+namespace goals {
+namespace {
+
+// Empties as many of the candidates in `runs` as `all` goals allow, the last ones first, and
+// returns the others. Most can go, so it tries many at a time.
+std::vector<size_t> drop_needless(const Suite& suite, const Goals& all,
+                                  std::span<const size_t> candidates,
+                                  std::vector<RunEvidence>& runs) {
+  std::map<size_t, RunEvidence> dropped;
+  for (const size_t index : candidates) dropped[index] = std::exchange(runs[index], {});
+  if (std::ranges::includes(goals_reached(suite, runs), all)) return {};
+  for (auto& [index, run] : dropped) runs[index] = std::move(run);
+  if (candidates.size() == 1) return {candidates.front()};
+  const size_t half = candidates.size() / 2;
+  std::vector<size_t> needed = drop_needless(suite, all, candidates.subspan(half), runs);
+  std::ranges::copy(drop_needless(suite, all, candidates.first(half), runs),
+                    std::back_inserter(needed));
+  return needed;
+}
+
+}  // namespace
+}  // namespace goals
 
 CertificateCell best_record(const PlannedRun& run) {
   CertificateCell record = blank_record(run);
@@ -61,12 +84,8 @@ void require_goals(Suite& suite) {
   std::ranges::stable_sort(candidates, {}, [&](size_t index) {
     return std::pair(suite.cells[index].purpose.beyond_claims, suite.cells[index].duration);
   });
-  for (auto index = candidates.rbegin(); index != candidates.rend(); ++index) {
-    RunEvidence dropped = std::exchange(runs[*index], {});
-    if (std::ranges::includes(goals_reached(suite, runs), all)) continue;
-    runs[*index] = std::move(dropped);
-    suite.cells[*index].need = Need::kRequired;
-  }
+  for (const size_t index : goals::drop_needless(suite, all, candidates, runs))
+    suite.cells[index].need = Need::kRequired;
 }
 
 }  // namespace assay
