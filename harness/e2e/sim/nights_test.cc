@@ -75,7 +75,7 @@ TEST_F(Nights, AKnownCrashInEveryRunLeavesNoEvidence) {
       night(4, "a",
             "--known-failures known.json --set sim.bug=torn-tail-fatal --set sim.invariants=false")
           .err,
-      testing::EndsWith("no evidence: churn, watch, txn, counter and counter.key-version.\n"));
+      testing::EndsWith("no evidence: churn, txn, counter and counter.key-version.\n"));
 }
 
 TEST_F(Nights, AFailureIsRepeatedFirstAndItsFixIsConfirmed) {

@@ -184,6 +184,7 @@ std::string duration_text(const TestPlan& plan, const CertifyOptions& options) {
   const auto optional = std::ranges::count(plan.suite.cells, Need::kOptional, &PlannedRun::need);
   if (optional > 0) {
     std::vector<std::string_view> names;
+    names.reserve(plan.checklist.size());
     for (const PlannedRun& run : plan.checklist) names.push_back(run.cell.id);
     text = plan_section(
         fmt::format(

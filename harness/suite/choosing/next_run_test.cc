@@ -12,7 +12,7 @@ class NextRunTest : public testing::Test {
  protected:
   using Outcome = std::function<void(const PlannedRun&, CertificateCell&)>;
 
-  void make(const std::string& profile, KnownFailures known = {}) {
+  void make(const std::string& profile, const KnownFailures& known = {}) {
     request_.profile = *parse_profile(profile, "p.json");
     request_.time_limit = request_.profile.time();
     plan_.emplace(*make_test_plan(request_, {.known = known, .explores = true}));

@@ -64,6 +64,7 @@ class SuitePlanner {
     for (const PlannedRun& cell : suite_.cells) suite_.case_names.push_back(cell.cell.id);
     for (const Nemesis* fault : fitter_.faults()) suite_.fault_names.emplace_back(fault->kind());
     std::vector<std::string> cases;
+    cases.reserve(suite_.cells.size());
     for (const PlannedRun& cell : suite_.cells) cases.push_back(cell.name);
     for (const Fit& one : removed_)
       if (one.cell) cases.push_back(one.cell->name);
