@@ -21,7 +21,7 @@ def bug(name="a", fingerprint="stale-read", **more):
 
 class FlawedDemo(Bench):
     def options(self, release):
-        return ["--backend=sim", "--set=raft.local-reads=true", "--fail-fast", "-q"]
+        return ["--backend=sim", "--set=raft.local-reads=true", "--case=failovers", "-q"]
 
 
 class BenchmarkTest(unittest.TestCase):
