@@ -72,6 +72,17 @@ std::string name_of_draw(const TestSpec& spec, int64_t number) {
   return fmt::format("{}-{}", name, number);
 }
 
+// Under a timer, faults pile up. That is within the claims only for those that end cleanly, and not
+// for lost packets, after which TCP backs off, or for a disk that has stopped a node.
+bool piles_up_faults(const TestSpec& spec, const DrawSpace& space) {
+  const auto lingers = [&](const DrawSpace::Fault& fault) {
+    const FaultTraits& traits = fault.traits;
+    return names_fault(spec, fault.spec.kind) &&
+           (traits.degrades || !(traits.leaves_behind() || traits.only_slows()));
+  };
+  return spec.fault_duration && std::ranges::any_of(space.faults, lingers);
+}
+
 // Nothing if the store can take none of its tries, or none fits into the time.
 std::optional<PlannedRun> drawn_run(const SuiteState& suite, int64_t number) {
   const DrawSpace space = space_now(suite);
@@ -85,6 +96,7 @@ std::optional<PlannedRun> drawn_run(const SuiteState& suite, int64_t number) {
                       .spec = suite.plan.request.profile.cover->spec};
     drawn.spec.time_limit = std::max(drawn.spec.time_limit, kLoadOfADraw);
     drawn.spec = draw_run(std::move(drawn.spec), space, rng);
+    if (piles_up_faults(drawn.spec, space)) continue;
     // Some runs without the tracer tell whether a crash is the store's own.
     drawn.spec.code_coverage &= rng.chance(1, 2);
     auto run = fitted(drawn, 0, suite);
